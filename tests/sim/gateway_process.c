@@ -214,7 +214,8 @@ static void s_serve (process_t *self, redis_connection_t *connection)
     TAILQ_REMOVE (&self->busy, connection, busy);
     TAILQ_REMOVE (&caller->jobs, job, sibling);
     job_destroy (&job);
-    caller->begun = connection->writes = false;
+    caller_note_idle (caller);
+    connection->writes = false;
 }
 
 /*  If a write's outcome stays unknown, only this tells the checkers what its commands have read. */

@@ -37,14 +37,23 @@
 #define LINGER_S 5
 #define EVICTION_LOG_MS 1000u /* min time between two log lines about evictions */
 
+/*  The socket's states, in their order. They are independent of the caller's (job.h): commands that
+ *  have arrived still run after the socket is closed. */
+typedef enum {
+    SOCKET_OPEN,
+    SOCKET_INPUT_ENDED, /* The client has sent its last byte, and may still read replies. */
+    SOCKET_CLOSED,      /* `socket` is NULL, and replies are dropped. */
+} socket_state_t;
+
 typedef struct connection {
     caller_t caller; /* must be the first member */
     connections_t *connections;
     LIST_ENTRY (connection) link;
-    queue_entry_t queue_entry;  /* in one of the three queues of `connections`, or in none */
-    uint64_t permit_until_ms;   /* 0: a reply has ended its read permit */
-    struct bufferevent *socket; /* NULL: it is closed, and replies are dropped */
-    struct event *reader;       /* reads directly, bypassing `socket`; see s_update_reading */
+    queue_entry_t queue_entry; /* in one of the three queues of `connections`, or in none */
+    uint64_t permit_until_ms;  /* 0: a reply has ended its read permit */
+    socket_state_t socket_state;
+    struct bufferevent *socket;
+    struct event *reader; /* reads directly, bypassing `socket`; see s_update_reading */
     struct evbuffer *input, *replies;
     resp_parser_t parser;
     job_t *next_job;            /* It is parsed, and waits to be started. */
@@ -57,30 +66,52 @@ typedef struct connection {
     uint64_t active_ms;    /* the time of its last input or reply, or else of its start */
     bool has_replied;
     bool has_unread_input; /* The last read has left input in the socket. */
-    bool input_ended;
     bool discarded_input;
-    uint64_t linger_until_ms; /* If it is not 0, all is sent, and input is discarded until then. */
+    uint64_t linger_until_ms; /* the end of CALLER_LINGERING */
 } connection_t;
+
+static void s_enter (connection_t *self, socket_state_t state)
+{
+    assert (state > self->socket_state);
+    assert ((state == SOCKET_CLOSED) == (self->socket == NULL));
+    self->socket_state = state;
+}
+
+static void s_note_end_of_input (connection_t *self)
+{
+    if (self->socket_state == SOCKET_OPEN)
+        s_enter (self, SOCKET_INPUT_ENDED);
+}
+
+static bool s_is_serving (const connection_t *self)
+{
+    return self->caller.state == CALLER_SERVING;
+}
 
 static void s_close_socket (connection_t *self)
 {
     if (self->caller.before_auth)
         queue_entry_move (&self->queue_entry, NULL);
-    if (self->socket) {
-        event_free (self->reader);
-        bufferevent_free (self->socket);
-    }
+    if (self->socket_state == SOCKET_CLOSED)
+        return;
+    event_free (self->reader);
+    bufferevent_free (self->socket);
     self->socket = NULL;
     self->caller.socket = -1;
-    self->input_ended = true;
+    s_enter (self, SOCKET_CLOSED);
 }
 
-static void s_close (connection_t *self, bool abandon)
+static void s_close_after_reply (connection_t *self)
 {
-    self->caller.close_after_reply = true;
-    if (abandon)
-        s_close_socket (self);
+    caller_close_after_reply (&self->caller);
     caller_wake (&self->caller);
+}
+
+/*  Closes the socket at once. The connection is destroyed when its jobs have ended. */
+static void s_abort (connection_t *self)
+{
+    s_close_socket (self);
+    s_close_after_reply (self);
 }
 
 static void s_drain (struct evbuffer *buffer)
@@ -134,7 +165,8 @@ static job_t *s_parse (connection_t *self)
     while (words.count == 0 && !self->parser.error) {
         struct evbuffer_iovec part;
         if (evbuffer_get_length (self->input) == 0) {
-            caller->close_after_reply = self->input_ended;
+            if (self->socket_state != SOCKET_OPEN)
+                caller_close_after_reply (caller);
             return NULL;
         }
         evbuffer_peek (self->input, -1, NULL, &part, 1);
@@ -148,7 +180,7 @@ static job_t *s_parse (connection_t *self)
     if (self->parser.error) {
         resp_error (&job->action.reply, "ERR Protocol error: %s", self->parser.error);
         caller->service->figures.malformed++;
-        caller->close_after_reply = true;
+        caller_close_after_reply (caller);
     }
     return job;
 }
@@ -162,7 +194,7 @@ static bool s_has_too_many_replies (const caller_t *caller)
 static bool s_has_room (const connection_t *self)
 {
     const caller_t *caller = &self->caller;
-    if (caller->close_after_reply || s_has_too_many_replies (caller) ||
+    if (!s_is_serving (self) || s_has_too_many_replies (caller) ||
         (caller->before_auth && caller->unsent_bytes > INPUT_BYTES))
         return false;
     return self->job_count == 0 ||
@@ -193,14 +225,15 @@ static bool s_step (connection_t *self)
         s_account (self);
         return true;
     }
-    caller->close_after_reply |= !self->next_job && s_is_due_to_close (self);
+    if (!self->next_job && s_is_due_to_close (self))
+        caller_close_after_reply (caller);
     if (!self->next_job && s_has_room (self) && caller_has_time (caller))
         self->next_job = s_parse (self);
     if (!self->next_job || (self->next_job->exclusive && job) || caller->script_reads > 0)
         return false;
     TAILQ_INSERT_TAIL (&caller->jobs, self->next_job, sibling);
     self->job_count++;
-    caller->pipelines |= self->job_count >= JOB_PIPELINE_COUNT;
+    caller->since_idle.pipelines |= self->job_count >= JOB_PIPELINE_COUNT;
     uint64_t began_us = clock_now_us ();
     batcher_start_job (self->next_job);
     caller_spend (caller, began_us);
@@ -258,7 +291,7 @@ static void s_update_reading (connection_t *self)
 {
     connections_t *all = self->connections;
     const caller_t *caller = &self->caller;
-    bool reads = !self->input_ended && s_has_room_for_input (self);
+    bool reads = self->socket_state == SOCKET_OPEN && s_has_room_for_input (self);
     bool large =
         self->held_bytes - caller->unsent_bytes + caller->request_bytes > SMALL_REQUEST_BYTES;
     if (!caller->before_auth && !(large && self->queue_entry.queue == &all->with_permit))
@@ -270,7 +303,7 @@ static void s_update_reading (connection_t *self)
         return;
     /* A bufferevent needs two system calls for each read, so it is used only for TLS or
      * time-outs. */
-    bool direct = reads && !all->tls && !caller->before_auth && self->linger_until_ms == 0;
+    bool direct = reads && !all->tls && !caller->before_auth && caller->state != CALLER_LINGERING;
     if (direct)
         event_add (self->reader, NULL);
     else
@@ -284,14 +317,15 @@ static void s_update_reading (connection_t *self)
  *  Returns whether to wait for the client's end. */
 static bool s_linger (connection_t *self)
 {
-    if (self->linger_until_ms == 0 && self->socket) {
+    if (self->caller.state == CALLER_CLOSING && self->socket) {
+        caller_begin_linger (&self->caller);
         if (self->connections->tls)
             SSL_shutdown (bufferevent_openssl_get_ssl (self->socket));
         shutdown (bufferevent_getfd (self->socket), SHUT_WR);
         bufferevent_set_timeouts (self->socket, &(struct timeval){.tv_sec = LINGER_S}, NULL);
         self->linger_until_ms = clock_now_ms () + LINGER_S * 1000;
     }
-    return !self->input_ended &&
+    return self->socket_state == SOCKET_OPEN &&
            (self->discarded_input || self->caller.service->stopping_since_ms == 0) &&
            clock_now_ms () < self->linger_until_ms;
 }
@@ -329,12 +363,12 @@ static void s_note_backlog (connection_t *self)
 {
     caller_t *caller = &self->caller;
     size_t bytes = evbuffer_get_length (self->input);
-    caller->pipelines |= self->job_count > 0 && bytes >= PIPELINE_BYTES;
+    caller->since_idle.pipelines |= self->job_count > 0 && bytes >= PIPELINE_BYTES;
     if (bytes > 0 || self->has_unread_input)
         return;
     self->unparsed_since_ms = 0;
     if (self->job_count == 0)
-        caller->begun = caller->pipelines = false;
+        caller_note_idle (caller);
 }
 
 /*  Does all that is due on a woken connection. Returns false if it is to be destroyed. */
@@ -356,9 +390,9 @@ static bool s_work (connection_t *self)
     if (caller->before_auth && self->socket && self->held_bytes > AUTH_REQUEST_BYTES &&
         *self->held_total > BEFORE_AUTH_BYTES) {
         caller->service->figures.evicted++;
-        s_close (self, true);
+        s_abort (self);
     }
-    if (caller->close_after_reply) {
+    if (!s_is_serving (self)) {
         self->discarded_input |= evbuffer_get_length (self->input) > 0;
         s_drain (self->input);
         resp_parser_clear (&self->parser);
@@ -367,7 +401,7 @@ static bool s_work (connection_t *self)
     s_account (self);
     s_note_backlog (self);
     batcher_resume (caller);
-    return !caller->close_after_reply || self->job_count > 0 || self->next_job ||
+    return s_is_serving (self) || self->job_count > 0 || self->next_job ||
            caller->unsent_bytes > 0 || s_linger (self);
 }
 
@@ -396,7 +430,7 @@ static void s_on_readable (evutil_socket_t socket, short what, void *argument)
     uint8_t data[SMALL_REQUEST_BYTES];
     ssize_t size = recv (socket, data, sizeof data, 0);
     if (size == 0)
-        self->input_ended = true;
+        s_note_end_of_input (self);
     else if (size < 0 ? errno != EAGAIN && errno != EINTR
                       : evbuffer_add (self->input, data, (size_t) size) != 0)
         s_close_socket (self);
@@ -415,7 +449,7 @@ static void s_on_event (struct bufferevent *socket, short what, void *argument)
     connection_t *self = argument;
     s_on_read (socket, self);
     if (what == (BEV_EVENT_EOF | BEV_EVENT_READING) && !self->connections->tls)
-        self->input_ended = true;
+        s_note_end_of_input (self);
     else if (what != BEV_EVENT_CONNECTED)
         s_close_socket (self);
 }
@@ -437,7 +471,7 @@ void connections_accept (connections_t *self, int socket, bool on_sentinel_port)
     bool room = service->figures.connections < self->max;
     if (!room && self->before_auth.count > 0) {
         service->figures.rejected++;
-        s_close (TAILQ_FIRST (&self->before_auth.all)->connection, true);
+        s_abort (TAILQ_FIRST (&self->before_auth.all)->connection);
         room = true;
     }
     struct bufferevent *wrapped = room ? s_new_bufferevent (self, socket) : NULL;
@@ -501,7 +535,7 @@ static bool s_evict (connections_t *self)
     connection_t *largest = NULL;
     size_t max = 0, sum = 0;
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link)) {
-        if ((!one->socket && one->caller.close_after_reply) || one->caller.before_auth)
+        if ((!one->socket && !s_is_serving (one)) || one->caller.before_auth)
             continue;
         size_t bytes = one->held_bytes + one->caller.request_bytes + one->caller.reply_bytes;
         sum += bytes;
@@ -514,7 +548,7 @@ static bool s_evict (connections_t *self)
         return false;
     self->service->figures.evicted++;
     s_log_eviction (self, largest, max);
-    s_close (largest, true);
+    s_abort (largest);
     return true;
 }
 
@@ -592,8 +626,10 @@ void connections_send_away (connections_t *self)
 {
     uint64_t now_ms = clock_now_ms ();
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link))
-        if (one->caller.on_sentinel_port || now_ms >= one->opened_ms + LISTENER_GRACE_MS)
-            s_close (one, one->caller.on_sentinel_port);
+        if (one->caller.on_sentinel_port)
+            s_abort (one);
+        else if (now_ms >= one->opened_ms + LISTENER_GRACE_MS)
+            s_close_after_reply (one);
 }
 
 void connections_dismiss (connections_t *self)
@@ -607,7 +643,7 @@ void connections_dismiss (connections_t *self)
 void connections_publish (connections_t *self, const char *channel, const char *text)
 {
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link)) {
-        if (one->caller.channels == 0 || one->caller.close_after_reply)
+        if (one->caller.channels == 0 || !s_is_serving (one))
             continue;
         resp_t messages = {.buffer.maximum = LIMIT_REDIS_REPLY_BYTES, .resp3 = one->caller.resp3};
         subscriptions_write (&one->caller, channel, text, &messages);
@@ -615,7 +651,7 @@ void connections_publish (connections_t *self, const char *channel, const char *
         if (one->caller.unsent_bytes > INPUT_BYTES ||
             (messages.buffer.size > 0 &&
              evbuffer_add (one->replies, messages.buffer.data, messages.buffer.size)))
-            s_close (one, true);
+            s_abort (one);
         buffer_clear (&messages.buffer);
         caller_wake (&one->caller);
     }
@@ -624,5 +660,5 @@ void connections_publish (connections_t *self, const char *channel, const char *
 void connections_close (connections_t *self)
 {
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link))
-        s_close (one, true);
+        s_abort (one);
 }

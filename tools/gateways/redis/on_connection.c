@@ -56,7 +56,7 @@ static bool s_ping (job_t *self)
 
 static bool s_quit (job_t *self)
 {
-    self->caller->close_after_reply = true;
+    caller_close_after_reply (self->caller);
     return s_ok (self);
 }
 

@@ -705,7 +705,7 @@ static void s_start_batch (job_queue_t *queue, size_t job_count, method_t method
     job_t *job = TAILQ_FIRST (&queue->waiting);
     queue->batch_oldest_us = job->root->began_us;
     for (size_t i = 0; i < job_count; i++, job = TAILQ_NEXT (job, waiting))
-        job->root->begun = job->caller->begun = true;
+        job->root->begun = job->caller->since_idle.has_batch = true;
     batch_t *batch = memory_new (1, sizeof *batch);
     batch->queue = queue;
     batch->job_count = job_count;

@@ -28,7 +28,7 @@ lane_t lanes_lane (const job_queue_t *queue)
 
 static bool s_is_bulk (const job_t *job)
 {
-    return job->caller->pipelines || job->root->many_keys ||
+    return job->caller->since_idle.pipelines || job->root->many_keys ||
            (job->parent && job->parent->running >= JOB_PIPELINE_COUNT && job->root->begun);
 }
 
@@ -121,7 +121,7 @@ static bool s_is_abandoned (const job_t *root, uint64_t now_ms)
     uint64_t timeout_ms = s_timeout_ms (service);
     bool slept = root->arrived_ms + timeout_ms < service->woke_ms;
     bool late = slept || root->stalled ||
-                (!caller->pipelines && root->began_us / 1000 + timeout_ms < now_ms);
+                (!caller->since_idle.pipelines && root->began_us / 1000 + timeout_ms < now_ms);
     bool fails_over = service->sentinel != NULL;
     late |= fails_over && (root->arrived_ms + JOB_FAILOVER_MS < now_ms ||
                            root->arrived_ms < service->woke_ms + JOB_FAILOVER_MS);
@@ -144,7 +144,7 @@ static bool s_is_unwanted (const job_t *root, const flow_t *flow, uint64_t now_m
         return false;
     bool late =
         root->stalled ||
-        (!caller->pipelines && !root->many_keys &&
+        (!caller->since_idle.pipelines && !root->many_keys &&
          now_ms > root->began_us / 1000 + s_patience_ms (caller->service->batcher, flow, now_ms));
     return caller->socket < 0 || (late && caller_has_left (caller));
 }
@@ -162,7 +162,7 @@ static uint64_t s_left_ms (const job_t *root, const job_queue_t *queue, uint64_t
 {
     const service_t *service = root->caller->service;
     if (!root->stalled &&
-        (root->caller->pipelines || root->many_keys || root->caller->has_skipped_job))
+        (root->caller->since_idle.pipelines || root->many_keys || root->caller->has_skipped_job))
         return UINT64_MAX;
     if (root->stalled && service->sentinel && service_readiness (service) == READINESS_UNREADY)
         return 0;
@@ -193,10 +193,10 @@ static bool s_is_excess (const job_t *root, const job_queue_t *queue, bool stand
     const service_t *service = caller->service;
     flow_t *flow = queue->entry.flow;
     bool shed = root->shed_ms > 0;
-    if (caller->pipelines || root->many_keys)
+    if (caller->since_idle.pipelines || root->many_keys)
         return shed && now_ms > root->shed_ms + MAX (SHED_TIMEOUTS * s_timeout_ms (service),
                                                      lanes_max_wait_ms (queue));
-    if (queue->is_session || (!shed && (!stands || caller->begun)) ||
+    if (queue->is_session || (!shed && (!stands || caller->since_idle.has_batch)) ||
         now_ms <= root->began_us / 1000 + s_patience_ms (service->batcher, flow, now_ms))
         return false;
     if (shed)

@@ -1,6 +1,7 @@
 /*  job.c - see job.h. */
 #include "job.h"
 
+#include <assert.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -14,6 +15,24 @@
 #define WINDOW_BYTES (4u << 20) /* of the replies that a window is expected to bring */
 #define SLICE_US 20000u
 #define SLOW_US 1000u /* After such a command, a window holds only as many as fit into a slice. */
+
+void caller_close_after_reply (caller_t *self)
+{
+    if (self->state == CALLER_SERVING)
+        self->state = CALLER_CLOSING;
+}
+
+void caller_begin_linger (caller_t *self)
+{
+    assert (self->state == CALLER_CLOSING && TAILQ_EMPTY (&self->jobs));
+    self->state = CALLER_LINGERING;
+}
+
+void caller_note_idle (caller_t *self)
+{
+    assert (TAILQ_EMPTY (&self->jobs));
+    self->since_idle.has_batch = self->since_idle.pipelines = false;
+}
 
 void caller_wake (caller_t *self)
 {

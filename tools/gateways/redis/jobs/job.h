@@ -77,6 +77,14 @@ typedef struct {
     histogram_t latencies; /* of the commands since the last report to a node */
 } service_t;
 
+/*  A connection passes through these states in their order, and may be destroyed in the last
+ *  two. */
+typedef enum {
+    CALLER_SERVING,
+    CALLER_CLOSING,   /* No further command is read. Those that were read get their replies. */
+    CALLER_LINGERING, /* All is sent. Input is discarded until the client closes its end. */
+} caller_state_t;
+
 /*  A connection, as its commands see it. */
 typedef struct caller {
     service_t *service;
@@ -92,10 +100,10 @@ typedef struct caller {
     size_t channels;                    /* the number of its subscriptions */
     uint64_t close_at_ms;               /* when a subscriber is closed; 0: never */
     bool is_peer;                       /* It is another gateway of the Sentinel group. */
-    bool counts_keys;       /* It has asked for the number of databases, so a bare INFO counts. */
-    bool close_after_reply; /* No further command is read. */
-    job_list_t jobs;        /* that have started, in the order of their replies */
-    job_t *multi;           /* collects the commands between MULTI and EXEC */
+    bool counts_keys; /* It has asked for the number of databases, so a bare INFO counts. */
+    caller_state_t state;
+    job_list_t jobs; /* that have started, in the order of their replies */
+    job_t *multi;    /* collects the commands between MULTI and EXEC */
     watched_key_t watched;
     session_guard_t guard;
     size_t script_reads, script_writes; /* open requests of shared_scripts.h */
@@ -103,8 +111,10 @@ typedef struct caller {
     size_t unsent_bytes;
     size_t window;        /* how many jobs, or children of one, should run at once */
     bool has_skipped_job; /* a batch has left one of its jobs waiting */
-    bool begun;           /* Since it was last idle, a batch has begun for it. */
-    bool pipelines;       /* Since it was last idle, it has sent many commands at once. */
+    struct {
+        bool has_batch; /* A batch has begun for one of its jobs. */
+        bool pipelines; /* It has sent many commands without waiting for replies. */
+    } since_idle;
     struct job_queue *floors[LIMIT_REDIS_FLOORS_COUNT]; /* the keys of its last writes */
     size_t floors_count;                                /* counts all its writes */
     uint64_t pass, spent_us; /* Its commands have taken `spent_us` in the pass `pass`. */
@@ -222,6 +232,11 @@ const char *service_explain (const service_t *self);
 /*  Returns true if the connections hold so much memory that they must be slowed. */
 bool service_is_tight (const service_t *self);
 
+/*  Enters CALLER_CLOSING, unless the connection is closing or lingering already. */
+void caller_close_after_reply (caller_t *self);
+void caller_begin_linger (caller_t *self);
+/*  Resets `since_idle`. The connection has no job and no input. */
+void caller_note_idle (caller_t *self);
 void caller_wake (caller_t *self);
 /*  Returns true if the client has closed its connection, even if input is still unread. */
 bool caller_has_left (const caller_t *self);
