@@ -189,9 +189,9 @@ static void s_tell (const process_t *self, const redis_connection_t *connection,
 {
     const gateway_news_t news = {.client = connection->client,
                                  .reply = buffer_view (&job->action.reply.buffer),
-                                 .ends = job->done,
-                                 .merged = job->merged,
-                                 .catching_up = job->catching_up};
+                                 .ends = job->state == JOB_DONE,
+                                 .merged = job->command.merged,
+                                 .catching_up = job->command.catching_up};
     if (!self->gateway->ends)
         self->gateway->listener (self->gateway->sim, &news);
 }
@@ -203,12 +203,11 @@ static void s_serve (process_t *self, redis_connection_t *connection)
     if (connection->words.count > 0) {
         job = intake_take (caller, connection->words);
         connection->words = (words_t){0};
-        job->began_us = clock_now_us ();
-        job->arrived_ms = connection->arrived_ms;
+        job_note_arrival (job, connection->arrived_ms);
         TAILQ_INSERT_TAIL (&caller->jobs, job, sibling);
         batcher_start_job (job);
     }
-    if (job == NULL || !job->done)
+    if (job == NULL || job->state != JOB_DONE)
         return;
     s_tell (self, connection, job);
     TAILQ_REMOVE (&self->busy, connection, busy);

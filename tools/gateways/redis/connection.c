@@ -175,8 +175,7 @@ static job_t *s_parse (connection_t *self)
             resp_parser_feed (&self->parser, bytes_view (part.iov_base, part.iov_len), &words));
     }
     job_t *job = words.count > 0 ? intake_take (caller, words) : intake_new_reply (caller);
-    job->began_us = clock_now_us ();
-    job->arrived_ms = self->unparsed_since_ms;
+    job_note_arrival (job, self->unparsed_since_ms);
     if (self->parser.error) {
         resp_error (&job->action.reply, "ERR Protocol error: %s", self->parser.error);
         caller->service->figures.malformed++;
@@ -198,7 +197,7 @@ static bool s_has_room (const connection_t *self)
         (caller->before_auth && caller->unsent_bytes > INPUT_BYTES))
         return false;
     return self->job_count == 0 ||
-           (!TAILQ_FIRST (&caller->jobs)->exclusive && self->job_count < caller->window &&
+           (!TAILQ_FIRST (&caller->jobs)->command.exclusive && self->job_count < caller->window &&
             caller->request_bytes < RUNNING_BYTES);
 }
 
@@ -207,12 +206,12 @@ static bool s_step (connection_t *self)
 {
     caller_t *caller = &self->caller;
     job_t *job = TAILQ_FIRST (&caller->jobs);
-    if (job && job->done && caller->script_writes == 0) {
+    if (job && job->state == JOB_DONE && caller->script_writes == 0) {
         const buffer_t *reply = &job->action.reply.buffer;
         if (self->socket && evbuffer_add (self->replies, reply->data, reply->size))
             s_close_socket (self);
         caller->service->figures.commands++;
-        uint64_t took_us = clock_now_us () - job->began_us;
+        uint64_t took_us = clock_now_us () - job->command.began_us;
         caller->service->figures.command_us += took_us;
         slow_log_count (&caller->service->slow_log, took_us);
         histogram_add (&caller->service->latencies, took_us);
@@ -229,7 +228,7 @@ static bool s_step (connection_t *self)
         caller_close_after_reply (caller);
     if (!self->next_job && s_has_room (self) && caller_has_time (caller))
         self->next_job = s_parse (self);
-    if (!self->next_job || (self->next_job->exclusive && job) || caller->script_reads > 0)
+    if (!self->next_job || (self->next_job->command.exclusive && job) || caller->script_reads > 0)
         return false;
     TAILQ_INSERT_TAIL (&caller->jobs, self->next_job, sibling);
     self->job_count++;

@@ -45,7 +45,7 @@ typedef struct {
 /*  Starts all commands together, so that each key has one batch. A stepwise one runs alone. */
 static bool s_execute (job_t *self)
 {
-    multi_t *multi = self->state;
+    multi_t *multi = self->verb_state;
     job_t *next =
         multi->latest ? TAILQ_NEXT (multi->latest, sibling) : TAILQ_FIRST (&self->children);
     if (next && self->outcome == OUTCOME_GOOD) {
@@ -56,7 +56,7 @@ static bool s_execute (job_t *self)
                  !multi->latest->action.verb->stepwise);
         return false;
     }
-    if (self->aborted) {
+    if (self->command.aborted) {
         resp_null_array (&self->action.reply);
         return true;
     }
@@ -146,7 +146,7 @@ static job_t *s_refuse (job_t *job)
 {
     job_t *collecting = job->caller->multi;
     if (collecting) {
-        multi_t *multi = collecting->state;
+        multi_t *multi = collecting->verb_state;
         multi->spoiled = true;
         multi->key = NULL;
         job_drop_children (collecting);
@@ -157,13 +157,12 @@ static job_t *s_refuse (job_t *job)
 
 static job_t *s_queue (caller_t *caller, job_t *job)
 {
-    multi_t *multi = caller->multi->state;
+    multi_t *multi = caller->multi->verb_state;
     if (!s_note (multi, job))
         return s_refuse (job);
-    caller->multi->exclusive |= job->exclusive;
-    caller->multi->conditional |= job->conditional;
     /* Sliding windows count and add in one MULTI. If it merged, they would admit too many. */
-    caller->multi->conditional |= multi->sorted && multi->looks && multi->writes && multi->strict;
+    if (multi->sorted && multi->looks && multi->writes && multi->strict)
+        job_isolate (caller->multi, ISOLATION_DECIDED);
     job_adopt (caller->multi, job);
     job = intake_new_reply (caller);
     resp_status (&job->action.reply, "QUEUED");
@@ -177,7 +176,7 @@ static void s_begin_multi (caller_t *caller, resp_t *reply)
         return;
     }
     caller->multi = job_new (caller, &s_transaction[EXEC], (words_t){0});
-    multi_t *multi = caller->multi->state = memory_new (1, sizeof *multi);
+    multi_t *multi = caller->multi->verb_state = memory_new (1, sizeof *multi);
     multi->database = caller->database;
     multi->guarded = caller->watched.tagged;
     resp_status (reply, "OK");
@@ -186,7 +185,7 @@ static void s_begin_multi (caller_t *caller, resp_t *reply)
 static job_t *s_end_multi (caller_t *caller, job_t *job, bool executes)
 {
     job_t *collected = caller->multi;
-    const multi_t *multi = collected ? collected->state : NULL;
+    const multi_t *multi = collected ? collected->verb_state : NULL;
     resp_t *reply = &job->action.reply;
     caller->multi = NULL;
     if (job->action.count > 1)
@@ -201,8 +200,10 @@ static job_t *s_end_multi (caller_t *caller, job_t *job, bool executes)
     else if (multi->guarded && !caller->watched.tagged)
         resp_null_array (reply);
     else {
-        collected->exclusive |= multi->several;
-        collected->many_keys = multi->several && multi->keys >= JOB_MANY_KEYS_COUNT;
+        if (multi->several)
+            job_make_exclusive (collected);
+        if (multi->several && multi->keys >= JOB_MANY_KEYS_COUNT)
+            job_note_many_keys (collected);
         if (multi->guarded)
             watched_key_guard (&caller->watched, collected, s_uses_unwatched_keys (multi, caller));
         job_destroy (&job);
@@ -304,7 +305,7 @@ job_t *intake_take (caller_t *caller, words_t words)
 {
     job_t *job = job_new (caller, NULL, words);
     action_t *action = &job->action;
-    const multi_t *multi = caller->multi ? caller->multi->state : NULL;
+    const multi_t *multi = caller->multi ? caller->multi->verb_state : NULL;
     if (!s_find_verb (job) || !s_check_keys (action) ||
         !s_check_rights (caller, multi ? multi->database : caller->database, action))
         return s_refuse (job);
@@ -323,9 +324,12 @@ job_t *intake_take (caller_t *caller, words_t words)
         action->verb = &s_answered;
         return job;
     }
-    job->exclusive = !action_key (action, 0) || action_key (action, 1) || verb->takes_tag;
-    job->many_keys = action_key (action, JOB_MANY_KEYS_COUNT - 1) != NULL;
-    job->conditional = s_is_conditional (caller, action);
+    if (!action_key (action, 0) || action_key (action, 1) || verb->takes_tag)
+        job_make_exclusive (job);
+    if (action_key (action, JOB_MANY_KEYS_COUNT - 1))
+        job_note_many_keys (job);
+    if (s_is_conditional (caller, action))
+        job_isolate (job, ISOLATION_DECIDED);
     if (verb->arrive)
         verb->arrive (job);
     return multi && !resp_is (action->words[0], "quit") ? s_queue (caller, job) : job;

@@ -90,7 +90,7 @@ void key_count_start (job_t *job, bool waits)
     if (!self) {
         self = memory_new (1, sizeof *self);
         if (login)
-            job->state = self;
+            job->verb_state = self;
         else
             service->key_count = self;
         *self = (key_count_t){
@@ -107,7 +107,7 @@ void key_count_start (job_t *job, bool waits)
 
 const uint64_t *key_count_result (const job_t *job)
 {
-    const key_count_t *own = job->state;
+    const key_count_t *own = job->verb_state;
     if (!job->caller->login)
         return job->caller->service->keys;
     return own && own->page.status == CW_OK ? own->keys : NULL;

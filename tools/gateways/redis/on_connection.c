@@ -101,25 +101,24 @@ static bool s_select (job_t *self)
 
 static void s_checked (void *argument)
 {
-    job_t *self = argument;
-    self->running--;
-    job_advance (self);
+    job_resume (argument);
 }
 
 /*  Returns true while the job's token is being checked. The job runs again after the check. */
 static bool s_waits (const job_t *self)
 {
-    return self->state && ((const login_attempt_t *) self->state)->verdict == LOGIN_WAITS;
+    return self->verb_state && ((const login_attempt_t *) self->verb_state)->verdict == LOGIN_WAITS;
 }
 
 static const login_attempt_t *s_try_token (job_t *self, bytes_t token)
 {
-    if (self->state)
-        return self->state;
-    login_attempt_t *attempt = self->state = memory_new (1, sizeof *attempt);
+    if (self->verb_state)
+        return self->verb_state;
+    login_attempt_t *attempt = self->verb_state = memory_new (1, sizeof *attempt);
     *attempt = (login_attempt_t){.done = s_checked, .argument = self};
     login_table_try (self->caller->service->logins, token, true, attempt);
-    self->running += s_waits (self);
+    if (s_waits (self))
+        job_await (self);
     return attempt;
 }
 

@@ -49,14 +49,13 @@ static void s_listed (task_t *task)
     slow_log_note_wait (walk->job, WAIT_READ, walk->asked_us, clock_now_us ());
     if (walk->page.status != CW_OK)
         job_fail (walk->job, job_outcome (walk->page.status, false), walk->page.why);
-    walk->job->running--;
-    job_advance (walk->job);
+    job_resume (walk->job);
 }
 
 static bool s_next_page (job_t *self, walk_t *walk)
 {
     self->step = 0;
-    self->running++;
+    job_await (self);
     walk->asked_us = clock_now_us ();
     walk->task.login = self->caller->login;
     workers_submit (self->caller->service->workers, &walk->task);
@@ -83,7 +82,7 @@ static bool s_begin (job_t *self)
     if (self->outcome != OUTCOME_GOOD || !s_read_arguments (&self->action, &options, &cursor))
         return true;
     bool everywhere = self->action.verb->variant == FLUSHALL;
-    walk_t *walk = self->state = memory_new (1, sizeof *walk);
+    walk_t *walk = self->verb_state = memory_new (1, sizeof *walk);
     *walk = (walk_t){.task = {.run = s_list, .done = s_listed},
                      .job = self,
                      .type = options.type,
@@ -145,14 +144,14 @@ static bool s_spares (const walk_t *walk, int64_t written_ms)
     if (written_ms > began_ms && now_ms > began_ms + timeout_ms)
         return true;
     /* In a pipeline, the client may have left long before the flush began. */
-    return written_ms > MIN (began_ms, (int64_t) root->arrived_ms + timeout_ms) &&
+    return written_ms > MIN (began_ms, (int64_t) root->command.arrived_ms + timeout_ms) &&
            caller_has_left (root->caller);
 }
 
 static void s_delete (action_t *self, key_copy_t *key)
 {
     const job_t *job = (job_t *) self;
-    walk_t *walk = job->parent->state;
+    walk_t *walk = job->parent->verb_state;
     if (key->read->now > 0)
         walk->offset_ms = MAX (walk->offset_ms, key->now_ms - (int64_t) clock_now_ms ());
     if (key->read->now == 0 || !s_spares (walk, s_written_ms (job, key) - walk->offset_ms))
@@ -197,7 +196,7 @@ static void s_answer (job_t *self, uint64_t cursor)
 
 static bool s_advance (job_t *self)
 {
-    walk_t *walk = self->state;
+    walk_t *walk = self->verb_state;
     if (!walk)
         return s_begin (self);
     for (job_t *child = TAILQ_FIRST (&self->children); child; child = TAILQ_NEXT (child, sibling))
@@ -214,7 +213,7 @@ static bool s_advance (job_t *self)
         return false;
     scan_page_clear (&walk->page);
     if (good && walk->page.cursor != 0 && self->action.verb->variant != SCAN) {
-        self->root->many_keys = true; /* So no limit on the wait of one key ends a long walk. */
+        job_note_many_keys (self->root); /* So no limit on one key's wait ends a long walk. */
         return s_next_page (self, walk);
     }
     if (!good && self->action.verb->flushes && caller_has_left (self->caller))

@@ -40,10 +40,10 @@ static cached_script_t *s_load (job_t *self, bytes_t source, bool again)
 static void s_run (action_t *action, key_copy_t *key)
 {
     job_t *self = (job_t *) action;
-    if (self->state)
-        buffer_append (&action->reply.buffer, self->state, strlen (self->state));
+    if (self->verb_state)
+        buffer_append (&action->reply.buffer, self->verb_state, strlen (self->verb_state));
     else if (!script_run (&s_cache (self)->sandbox, action, self->script, key))
-        self->state = memory_text (action->reply.buffer.data, action->reply.buffer.size);
+        self->verb_state = memory_text (action->reply.buffer.data, action->reply.buffer.size);
 }
 
 static bool s_check_key_count (action_t *action)
@@ -109,7 +109,7 @@ static bool s_within_limit (job_t *self, bool (*step) (job_t *))
 {
     if (!self->parent)
         return step (self);
-    if (cpu_meter_exceeds (&self->root->scripts, MULTI_CPU_MS)) {
+    if (cpu_meter_exceeds (&self->root->command.scripts, MULTI_CPU_MS)) {
         char why[LIMIT_SENTENCE_BYTES];
         snprintf (why, sizeof why,
                   "the scripts of a MULTI need over %u ms of CPU time; send fewer in one MULTI",
@@ -118,9 +118,9 @@ static bool s_within_limit (job_t *self, bool (*step) (job_t *))
         job_fail (self, OUTCOME_REFUSED, why);
         return false;
     }
-    cpu_meter_start (&self->root->scripts);
+    cpu_meter_start (&self->root->command.scripts);
     bool result = step (self);
-    cpu_meter_read (&self->root->scripts, MULTI_CPU_MS);
+    cpu_meter_read (&self->root->command.scripts, MULTI_CPU_MS);
     return result;
 }
 

@@ -201,15 +201,15 @@ static bool s_sets (job_t *self)
         .run = s_list_members, .type = KEY_SET, .needs = NEEDS_ITEMS, .class = VERB_READS};
     if (self->outcome != OUTCOME_GOOD)
         return true;
-    if (!self->state)
-        self->state = memory_new (1, sizeof (gathered_t));
+    if (!self->verb_state)
+        self->verb_state = memory_new (1, sizeof (gathered_t));
     for (job_t *child = TAILQ_FIRST (&self->children); child; child = TAILQ_NEXT (child, sibling))
-        if (!s_gather (&self->action.reply, self->state, &child->action.reply))
+        if (!s_gather (&self->action.reply, self->verb_state, &child->action.reply))
             return true;
     job_drop_children (self);
     if (s_start_children (self, &listing, 1))
         return false;
-    s_combine (&self->action, self->state);
+    s_combine (&self->action, self->verb_state);
     return true;
 }
 

@@ -128,7 +128,7 @@ static bool s_has_only_gained (key_copy_t *key, bytes_t dump, bytes_t *context)
 
 static renaming_t *s_renaming (const action_t *child)
 {
-    return ((const job_t *) child)->parent->state;
+    return ((const job_t *) child)->parent->verb_state;
 }
 
 /*  Returns true if the key is busy, and only plain writes have changed it since the child's tag. */
@@ -161,8 +161,7 @@ static void s_touch (action_t *self, key_copy_t *key)
 
 static void s_read (action_t *self, key_copy_t *key)
 {
-    if (key->read->tag.size == LIMIT_TAG_BYTES)
-        memcpy (((job_t *) self)->tag, key->read->tag.data, LIMIT_TAG_BYTES);
+    job_keep_tag ((job_t *) self, key->read->tag);
     s_dump (&self->reply.buffer, key);
 }
 
@@ -172,7 +171,7 @@ static void s_write (action_t *self, key_copy_t *key)
     bool same = self->words[2].size == 0 || bytes_equal (key->read->tag, self->words[2]);
     bool plain = !same && renaming->plan.step == RENAME_COPY && s_may_yield (self, key);
     /* A child also runs again for the details of the same read. */
-    bytes_t tried = bytes_view (((job_t *) self)->tag, LIMIT_TAG_BYTES);
+    bytes_t tried = bytes_view (((job_t *) self)->on_key.tag, LIMIT_TAG_BYTES);
     bool defeated = renaming->rereads && !bytes_equal (key->read->tag, tried);
     renaming->yields = plain && (renaming->yields || defeated);
     renaming->rereads = plain && !renaming->yields;
@@ -213,12 +212,12 @@ static const verb_t s_reserving = {.run = s_reserve, .needs = NEEDS_HEAD, .class
 
 static job_t *s_new_child (job_t *job, const verb_t *verb, const side_t *side, const job_t *reader)
 {
-    const renaming_t *self = job->state;
+    const renaming_t *self = job->verb_state;
     const bytes_t arguments[] = {
         side->name, bytes_view (side->tag, self->decided ? sizeof side->tag : 0),
         reader ? buffer_view (&reader->action.reply.buffer) : (bytes_t){0}};
     job_t *child = job_new_child (job, verb, arguments, 3);
-    child->reserves_key = true;
+    job_reserve_key (child);
     return child;
 }
 
@@ -296,7 +295,7 @@ static void s_end_step (renaming_t *self)
     side_t *side = s_side (self);
     rename_outcome_t outcome = s_judge_step (self);
     if (self->child->outcome == OUTCOME_GOOD)
-        memcpy (side->tag, self->child->tag, sizeof side->tag);
+        memcpy (side->tag, self->child->on_key.tag, sizeof side->tag);
     /* That tag includes the plain writes, which an undo would remove. No key has this one. */
     if (self->yields)
         memset (side->tag, 0xff, sizeof side->tag);
@@ -320,14 +319,14 @@ static void s_end_step (renaming_t *self)
 static void s_begin (job_t *job)
 {
     const options_t *options = job->caller->service->options;
-    renaming_t *self = job->state = memory_new (1, sizeof *self);
+    renaming_t *self = job->verb_state = memory_new (1, sizeof *self);
     self->decided = !refusal_is_relaxed (&job->caller->service->patterns, &job->action);
     self->until_ms = clock_now_ms () + (uint64_t) options->timeout_ms;
     self->source.name = bytes_lend (job->action.words[1]);
     self->target.name = bytes_lend (job->action.words[2]);
     self->plan.step = self->decided ? RENAME_READ_TARGET : RENAME_READ_SOURCE;
     if (self->decided) /* It is a root, since a MULTI takes it only on relaxed keys. */
-        job->conditional = job->watches = true;
+        job_isolate (job, ISOLATION_WATCHED);
     const side_t *lower = s_ordered (self, true);
     if (lower != s_side (self))
         batcher_start_job (s_new_child (job, &s_reserving, lower, NULL));
@@ -348,7 +347,7 @@ static void s_conclude (job_t *job, const renaming_t *self)
     if (self->yielded && outcome != RENAME_DONE)
         outcome = RENAME_UNKNOWN;
     if (self->decided && outcome != RENAME_DONE)
-        job->changed = false;
+        job_note_undone (job);
     if (outcome == RENAME_CHANGED)
         job_fail (job, OUTCOME_AGAIN, "other writers kept changing a key until the time-out");
     else if (outcome == RENAME_UNKNOWN)
@@ -361,7 +360,7 @@ static void s_conclude (job_t *job, const renaming_t *self)
 
 bool renaming_advance (job_t *job)
 {
-    renaming_t *self = job->state;
+    renaming_t *self = job->verb_state;
     if (!self) {
         s_begin (job);
         return false;

@@ -20,12 +20,12 @@ job_t *batch_first_job (const batch_t *self)
 bool batch_may_run (const job_t *job)
 {
     caller_t *caller = job->caller;
-    if (job->queue->reserved_by || job->reserves_key)
+    if (job->queue->reserved_by || job->on_key.reserves_key)
         return !job->queue->reserved_by || job->queue->reserved_by == job->parent;
     bool first = job->root == TAILQ_FIRST (&caller->jobs);
     bool over = caller_is_over (caller, caller->unsent_bytes + (first ? 0 : caller->reply_bytes));
     /* The oldest command on one key always runs, so that its batch can end. */
-    over = over || (!caller_has_time (caller) && (!first || job->root->exclusive));
+    over = over || (!caller_has_time (caller) && (!first || job->root->command.exclusive));
     caller->has_skipped_job |= over;
     return !over;
 }
@@ -54,26 +54,26 @@ bool batch_take_jobs (batch_t *self, key_copy_t *copy)
         next = TAILQ_NEXT (job, waiting);
         if (job->root != root) {
             if (units == queue->max_units || caller_is_over (job->caller, reply_bytes) ||
-                (units > 0 && (job->reserves_key || clock_now_ms () > until_ms)) ||
+                (units > 0 && (job->on_key.reserves_key || clock_now_ms () > until_ms)) ||
                 (copy && copy->changes > 0 && job->action.verb->takes_tag))
                 break;
             root = job->root;
             runs = batch_may_run (job);
             units += runs;
             /* A read that was sent before this unit may have failed while it waited. */
-            if (!root->exclusive)
+            if (!root->command.exclusive)
                 job->root->action.stopped = session_guard_forbids (root);
         }
         if (!runs)
             continue;
         TAILQ_REMOVE (&queue->waiting, job, waiting);
         TAILQ_INSERT_TAIL (&self->taken, job, waiting);
-        if (job->reserves_key)
+        if (job->on_key.reserves_key)
             queue->reserved_by = job->parent;
         if (copy && job != root &&
             s_is_overlong (&meter, i + 1 >= SHORT_COUNT || job->script.size > 0))
             copy = NULL;
-        job->spared = copy && lazy_renewal_spares (self, job);
+        job_set_spared (job, copy && lazy_renewal_spares (self, job));
         if (copy)
             job_run (job, copy);
         reply_bytes += job->reply_bytes;
@@ -88,11 +88,18 @@ size_t batch_put_back (batch_t *self)
     for (job_t *job; (job = TAILQ_LAST (&self->taken, job_list)); root = job->root) {
         units += job->root != root;
         job_forget_run (job);
-        job->root->aborted = false;
+        job_set_aborted (job, false);
         TAILQ_REMOVE (&self->taken, job, waiting);
         TAILQ_INSERT_HEAD (&self->queue->waiting, job, waiting);
     }
     return units;
+}
+
+void batch_note_maybe_stored (batch_t *self)
+{
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
+        if (job->changed)
+            job_note_maybe_stored (job);
 }
 
 bool batch_has_several_units (const batch_t *self)
@@ -104,9 +111,10 @@ void batch_finish_jobs (batch_t *self, const job_t *root)
 {
     for (job_t *job; (job = TAILQ_FIRST (&self->taken)) && job->root != root;) {
         TAILQ_REMOVE (&self->taken, job, waiting);
-        job->root->merged |=
-            (self->method == METHOD_MERGING || job->second_try) && !job->queue->relaxed;
-        job->root->catching_up |= self->catching_up;
+        if ((self->method == METHOD_MERGING || job->on_key.second_try) && !job->queue->relaxed)
+            job_note_merged (job);
+        if (self->catching_up)
+            job_note_catching_up (job);
         lanes_leave (job);
         self->job_count--;
         job_finish (job);
@@ -125,8 +133,7 @@ void batch_note_wait (const batch_t *self)
             continue;
         root = job->root;
         slow_log_note_wait (job, wait, self->sent_us, now_us);
-        job->root->waits.requests++;
-        job->root->waits.defeats += self->order.call.status == CW_CHANGED;
+        slow_log_note_request (job, self->order.call.status == CW_CHANGED);
     }
 }
 

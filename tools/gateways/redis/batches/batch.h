@@ -47,6 +47,8 @@ bool batch_may_run (const job_t *job);
 bool batch_take_jobs (batch_t *self, key_copy_t *copy);
 /*  Lets the taken jobs wait again, before all others. Returns the number of their units. */
 size_t batch_put_back (batch_t *self);
+/*  Notes in the taken jobs that their changes may be stored, whatever becomes of the batch. */
+void batch_note_maybe_stored (batch_t *self);
 bool batch_has_several_units (const batch_t *self);
 /*  Finishes the taken jobs up to the unit of `root`; NULL: all. */
 void batch_finish_jobs (batch_t *self, const job_t *root);

@@ -172,14 +172,18 @@ static void s_on_defeat (batch_t *self)
 }
 
 /*  The write was not enough, or may not have been. Its jobs get a batch that reads first. */
-static void s_repeat_with_read (batch_t *self, bool stored)
+static void s_repeat_with_read (batch_t *self)
 {
-    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
-        job->needs_read = true;
-        job->maybe_stored |= stored && job->changed;
-    }
-    batch_put_back (self);
-    batch_end (self);
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
+        job_require_read (job);
+    s_repeat (self);
+}
+
+/*  Like s_repeat_with_read, for a write that is stored or may be. */
+static void s_repeat_after_store (batch_t *self)
+{
+    batch_note_maybe_stored (self);
+    s_repeat_with_read (self);
 }
 
 /*  Takes the get that tells whether a write without a read has replaced all that the key had. */
@@ -191,7 +195,7 @@ static void s_on_check_reply (order_t *order)
     if (covered)
         batch_end ((batch_t *) order);
     else
-        s_repeat_with_read ((batch_t *) order, true);
+        s_repeat_after_store ((batch_t *) order);
 }
 
 static void s_on_write_reply (order_t *order);
@@ -253,8 +257,7 @@ static bool s_may_resend (const batch_t *self)
 static void s_resend (batch_t *self)
 {
     request_t *write = &self->request;
-    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
-        job->maybe_stored |= job->changed;
+    batch_note_maybe_stored (self);
     ordering_note_outage (self->queue, METHOD_MAJORITY);
     /* s_send gives the write the quorum of a second try. */
     write->has &= ~(CODEC_BIT (request, w) | CODEC_BIT (request, strict));
@@ -366,7 +369,7 @@ static void s_on_refusal (batch_t *self, cw_status_t status)
         batch_fail (self, outcome, "the owners of this key do not agree yet");
         break;
     case REFUSAL_STALL: s_on_stall (self); break;
-    case REFUSAL_ABANDONED: s_repeat_with_read (self, true); break;
+    case REFUSAL_ABANDONED: s_repeat_after_store (self); break;
     case REFUSAL_IN_DOUBT: s_resend (self); break;
     case REFUSAL_OF_FIRST_TRY: s_fail_first_try (self); break;
     case REFUSAL_FINAL: batch_fail (self, outcome, self->order.why); break;
@@ -395,8 +398,10 @@ static void s_on_write_reply (order_t *order)
         batch_clear_request (self);
         self->request = fast_path_make_check (queue);
         s_send (self, CW_GET, s_on_check_reply);
-    } else if (missed)
-        s_repeat_with_read (self, order->job.in_doubt);
+    } else if (missed && order->job.in_doubt)
+        s_repeat_after_store (self);
+    else if (missed)
+        s_repeat_with_read (self);
     else if (status == CW_OK)
         batch_end (self);
     else if (status == CW_OVERLOADED && !self->request.again)
@@ -412,7 +417,7 @@ static void s_on_write_reply (order_t *order)
 static bool s_ignores_plain_writes (const batch_t *self)
 {
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
-        if (job->root->watches)
+        if (job->root->command.isolation == ISOLATION_WATCHED)
             return false;
     return true;
 }
@@ -437,7 +442,7 @@ static void s_write (batch_t *self)
     batcher_t *batcher = self->queue->batcher;
     if (s_is_abandoned (self)) { /* The next batch drops that job, even in this pass. */
         for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
-            job->root->client_checked_pass = 0;
+            lanes_check_client_again (job);
         batch_put_back (self);
     }
     const job_t *writer = TAILQ_FIRST (&self->taken);
@@ -533,7 +538,7 @@ static bool s_refuse_stale_read (batch_t *self)
 {
     const job_t *first = TAILQ_FIRST (&self->queue->waiting);
     /* The read may lack the job's own earlier write, which would then stay as a sibling. */
-    if (first && first->maybe_stored)
+    if (first && first->on_key.maybe_stored)
         batch_fail (self, OUTCOME_AGAIN, "the nodes that stored an earlier try do not answer");
     else if (self->method == METHOD_DECIDED && ordering_may_merge (self))
         ordering_end_first_try (self, OUTCOME_AGAIN, true,
@@ -702,10 +707,8 @@ static void s_start_batch (job_queue_t *queue, size_t job_count, method_t method
 {
     batcher_t *batcher = queue->batcher;
     assert (job_count > 0 && queue->turn.phase != TURN_RUNS); /* A turn serves one batch. */
-    job_t *job = TAILQ_FIRST (&queue->waiting);
-    queue->batch_oldest_us = job->root->began_us;
-    for (size_t i = 0; i < job_count; i++, job = TAILQ_NEXT (job, waiting))
-        job->root->begun = job->caller->since_idle.has_batch = true;
+    queue->batch_oldest_us = TAILQ_FIRST (&queue->waiting)->root->command.began_us;
+    lanes_note_batch (queue, job_count);
     batch_t *batch = memory_new (1, sizeof *batch);
     batch->queue = queue;
     batch->job_count = job_count;

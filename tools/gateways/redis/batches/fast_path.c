@@ -37,8 +37,8 @@ static fast_path_t s_of (const job_t *job)
     else
         plain = plain || action->verb->arity > 0;
     plain = plain && job->outcome != OUTCOME_REFUSED;
-    return plain && !job->needs_read && !job->depends_on_read && !job->reserves_key &&
-                   !job->root->conditional
+    return plain && !job->on_key.needs_read && !job->on_key.depends_on_read &&
+                   !job->on_key.reserves_key && !job_is_conditional (job)
                ? action->verb->fast_path
                : FAST_PATH_NONE;
 }

@@ -103,7 +103,7 @@ static uint64_t s_oldest_us (const job_queue_t *queue)
     const job_t *first = TAILQ_FIRST (&queue->waiting);
     if (queue->batch_oldest_us > 0)
         return queue->batch_oldest_us;
-    return queue->busy && first ? first->root->began_us : UINT64_MAX;
+    return queue->busy && first ? first->root->command.began_us : UINT64_MAX;
 }
 
 size_t job_queue_count_earliest (const job_queue_t *queue, size_t count)
@@ -119,7 +119,8 @@ size_t job_queue_count_earliest (const job_queue_t *queue, size_t count)
         return count;
     size_t earliest = 0;
     for (const job_t *job = TAILQ_FIRST (&queue->waiting);
-         earliest < count && job->root->began_us <= oldest_us; job = TAILQ_NEXT (job, waiting))
+         earliest < count && job->root->command.began_us <= oldest_us;
+         job = TAILQ_NEXT (job, waiting))
         earliest++;
     return earliest;
 }
@@ -181,12 +182,13 @@ void batcher_start_job (job_t *job)
     }
     if (lanes_refuses (job))
         return;
-    job->queue = s_open (job, *action_key (&job->action, 0));
-    job->root->conditional |= job->queue->exact;
-    job->queue->readers.have_come |= action_only_reads (&job->root->action);
-    job_classify (job, TAILQ_LAST (&job->queue->waiting, job_list));
-    TAILQ_INSERT_TAIL (&job->queue->waiting, job, waiting);
-    lanes_join (job);
+    job_queue_t *queue = s_open (job, *action_key (&job->action, 0));
+    if (queue->exact)
+        job_isolate (job->root, ISOLATION_DECIDED);
+    queue->readers.have_come |= action_only_reads (&job->root->action);
+    job_classify (job, TAILQ_LAST (&queue->waiting, job_list));
+    TAILQ_INSERT_TAIL (&queue->waiting, job, waiting);
+    lanes_join (job, queue);
 }
 
 void batcher_keep_turn (job_t *job, bytes_t key)
@@ -211,7 +213,7 @@ static bool s_resume (job_list_t *jobs, size_t max)
 {
     job_t *job = TAILQ_FIRST (jobs);
     for (; job && max-- > 0; job = TAILQ_NEXT (job, sibling))
-        if (job->queue && !job->deferred)
+        if (job->state == JOB_QUEUED)
             job_queue_tend (job->queue);
         else
             s_resume (&job->children, SIZE_MAX);

@@ -28,8 +28,9 @@ lane_t lanes_lane (const job_queue_t *queue)
 
 static bool s_is_bulk (const job_t *job)
 {
-    return job->caller->since_idle.pipelines || job->root->many_keys ||
-           (job->parent && job->parent->running >= JOB_PIPELINE_COUNT && job->root->begun);
+    return job->caller->since_idle.pipelines || job->root->command.many_keys ||
+           (job->parent && job->parent->running >= JOB_PIPELINE_COUNT &&
+            job->root->admission.has_batch);
 }
 
 static void s_remove (job_queue_t *queue)
@@ -43,12 +44,13 @@ void lanes_add (job_queue_t *queue)
     const job_t *job = TAILQ_FIRST (&queue->waiting);
     const char *verb = job->action.verb->name ? job->action.verb->name : "";
     uint64_t user = queue->login ? queue->login->user : 0;
-    bool dropped = job->root->dropped != DROPPED_NOT; /* Its refusal waits for no other key. */
+    bool dropped =
+        job->root->admission.dropped != DROPPED_NOT; /* Its refusal waits for no other key. */
     queue->entry = (fair_entry_t){
         .owner = queue,
         .user = user,
         .read = reply_sizes_id (user + hash_bytes (bytes_text (verb)), queue->key),
-        .came_ms = dropped ? job->root->arrived_ms : clock_now_ms (),
+        .came_ms = dropped ? job->root->command.arrived_ms : clock_now_ms (),
         .writes = !action_only_reads (&job->action),
         .patient = queue->is_session,
         .bulk = s_is_bulk (job) && s_is_bulk (TAILQ_LAST (&queue->waiting, job_list)),
@@ -62,8 +64,8 @@ void lanes_add (job_queue_t *queue)
 static void s_admit (job_t *job)
 {
     job_queue_t *queue = job->queue;
-    job->deferred = false;
-    job->root->admitted++;
+    job_enter (job, JOB_QUEUED);
+    job->root->admission.admitted++;
     /* s_drop_refused may have taken all jobs from the key, and is about to refuse this one. */
     if (queue->due && queue->entry.bulk && !s_is_bulk (job) && !TAILQ_EMPTY (&queue->waiting))
         s_remove (queue);
@@ -73,26 +75,36 @@ static void s_admit (job_t *job)
     lanes_add (queue);
 }
 
-void lanes_join (job_t *job)
+void lanes_join (job_t *job, job_queue_t *queue)
 {
-    job->deferred = job->root->admitted >= LIMIT_REDIS_WINDOW_COUNT;
-    if (job->deferred)
-        TAILQ_INSERT_TAIL (&job->root->backlog, job, backlog_link);
-    else
+    job->queue = queue;
+    if (job->root->admission.admitted < LIMIT_REDIS_WINDOW_COUNT) {
         s_admit (job);
+        return;
+    }
+    job_enter (job, JOB_DEFERRED);
+    TAILQ_INSERT_TAIL (&job->root->admission.backlog, job, backlog_link);
+}
+
+void lanes_note_batch (const job_queue_t *queue, size_t count)
+{
+    for (job_t *job = TAILQ_FIRST (&queue->waiting); count-- > 0; job = TAILQ_NEXT (job, waiting))
+        job->root->admission.has_batch = job->caller->since_idle.has_batch = true;
 }
 
 void lanes_leave (job_t *job)
 {
     job_t *root = job->root, *next;
-    job->queue = NULL;
-    if (job->deferred)
-        TAILQ_REMOVE (&root->backlog, job, backlog_link);
+    if (job->state == JOB_DEFERRED)
+        TAILQ_REMOVE (&root->admission.backlog, job, backlog_link);
     else
-        root->admitted--;
-    while ((root->admitted < LIMIT_REDIS_WINDOW_COUNT || root->dropped != DROPPED_NOT) &&
-           (next = TAILQ_FIRST (&root->backlog))) {
-        TAILQ_REMOVE (&root->backlog, next, backlog_link);
+        root->admission.admitted--;
+    job->queue = NULL;
+    job_enter (job, JOB_STARTED);
+    while ((root->admission.admitted < LIMIT_REDIS_WINDOW_COUNT ||
+            root->admission.dropped != DROPPED_NOT) &&
+           (next = TAILQ_FIRST (&root->admission.backlog))) {
+        TAILQ_REMOVE (&root->admission.backlog, next, backlog_link);
         s_admit (next);
     }
 }
@@ -119,13 +131,14 @@ static bool s_is_abandoned (const job_t *root, uint64_t now_ms)
     const caller_t *caller = root->caller;
     const service_t *service = caller->service;
     uint64_t timeout_ms = s_timeout_ms (service);
-    bool slept = root->arrived_ms + timeout_ms < service->woke_ms;
-    bool late = slept || root->stalled ||
-                (!caller->since_idle.pipelines && root->began_us / 1000 + timeout_ms < now_ms);
+    bool slept = root->command.arrived_ms + timeout_ms < service->woke_ms;
+    bool late =
+        slept || root->admission.stalled ||
+        (!caller->since_idle.pipelines && root->command.began_us / 1000 + timeout_ms < now_ms);
     bool fails_over = service->sentinel != NULL;
-    late |= fails_over && (root->arrived_ms + JOB_FAILOVER_MS < now_ms ||
-                           root->arrived_ms < service->woke_ms + JOB_FAILOVER_MS);
-    bool half_done = root->changed && root->action.verb->advance && !root->stalled;
+    late |= fails_over && (root->command.arrived_ms + JOB_FAILOVER_MS < now_ms ||
+                           root->command.arrived_ms < service->woke_ms + JOB_FAILOVER_MS);
+    bool half_done = root->changed && root->action.verb->advance && !root->admission.stalled;
     return late && !half_done && !action_only_reads (&root->action) &&
            ((fails_over && slept) || caller_has_left (caller));
 }
@@ -135,6 +148,11 @@ bool lanes_is_abandoned (const job_t *job)
     return s_is_abandoned (job->root, clock_now_ms ());
 }
 
+void lanes_check_client_again (job_t *job)
+{
+    job->root->admission.client_checked_pass = 0;
+}
+
 /*  Returns true if a patient command only reads, and has lost its client. A client may close its
  *  half of the connection and still read, so the command first gets the time of any other. */
 static bool s_is_unwanted (const job_t *root, const flow_t *flow, uint64_t now_ms)
@@ -142,10 +160,10 @@ static bool s_is_unwanted (const job_t *root, const flow_t *flow, uint64_t now_m
     const caller_t *caller = root->caller;
     if (!action_only_reads (&root->action))
         return false;
-    bool late =
-        root->stalled ||
-        (!caller->since_idle.pipelines && !root->many_keys &&
-         now_ms > root->began_us / 1000 + s_patience_ms (caller->service->batcher, flow, now_ms));
+    bool late = root->admission.stalled ||
+                (!caller->since_idle.pipelines && !root->command.many_keys &&
+                 now_ms > root->command.began_us / 1000 +
+                              s_patience_ms (caller->service->batcher, flow, now_ms));
     return caller->socket < 0 || (late && caller_has_left (caller));
 }
 
@@ -161,12 +179,13 @@ uint64_t lanes_max_wait_ms (const job_queue_t *queue)
 static uint64_t s_left_ms (const job_t *root, const job_queue_t *queue, uint64_t now_ms)
 {
     const service_t *service = root->caller->service;
-    if (!root->stalled &&
-        (root->caller->since_idle.pipelines || root->many_keys || root->caller->has_skipped_job))
+    if (!root->admission.stalled && (root->caller->since_idle.pipelines ||
+                                     root->command.many_keys || root->caller->has_skipped_job))
         return UINT64_MAX;
-    if (root->stalled && service->sentinel && service_readiness (service) == READINESS_UNREADY)
+    if (root->admission.stalled && service->sentinel &&
+        service_readiness (service) == READINESS_UNREADY)
         return 0;
-    uint64_t until_ms = root->began_us / 1000 + lanes_max_wait_ms (queue);
+    uint64_t until_ms = root->command.began_us / 1000 + lanes_max_wait_ms (queue);
     return until_ms > now_ms ? until_ms - now_ms : 0;
 }
 
@@ -181,8 +200,8 @@ uint32_t lanes_timeout_ms (const job_t *job)
 static bool s_exceeds_max_wait (const job_t *root, uint64_t now_ms)
 {
     uint64_t max_wait_ms = root->caller->service->max_wait_ms;
-    return max_wait_ms > 0 && (root->shed_ms > 0 || !root->begun) &&
-           now_ms > root->arrived_ms + max_wait_ms;
+    return max_wait_ms > 0 && (root->admission.shed_ms > 0 || !root->admission.has_batch) &&
+           now_ms > root->command.arrived_ms + max_wait_ms;
 }
 
 /*  Returns true if a command has waited too long for its key's next batch. `stands`: the key has
@@ -192,12 +211,13 @@ static bool s_is_excess (const job_t *root, const job_queue_t *queue, bool stand
     const caller_t *caller = root->caller;
     const service_t *service = caller->service;
     flow_t *flow = queue->entry.flow;
-    bool shed = root->shed_ms > 0;
-    if (caller->since_idle.pipelines || root->many_keys)
-        return shed && now_ms > root->shed_ms + MAX (SHED_TIMEOUTS * s_timeout_ms (service),
-                                                     lanes_max_wait_ms (queue));
+    bool shed = root->admission.shed_ms > 0;
+    if (caller->since_idle.pipelines || root->command.many_keys)
+        return shed &&
+               now_ms > root->admission.shed_ms +
+                            MAX (SHED_TIMEOUTS * s_timeout_ms (service), lanes_max_wait_ms (queue));
     if (queue->is_session || (!shed && (!stands || caller->since_idle.has_batch)) ||
-        now_ms <= root->began_us / 1000 + s_patience_ms (service->batcher, flow, now_ms))
+        now_ms <= root->command.began_us / 1000 + s_patience_ms (service->batcher, flow, now_ms))
         return false;
     if (shed)
         fair_queue_note_overload (flow, now_ms);
@@ -212,8 +232,8 @@ static dropped_t s_find_verdict (job_t *root, const job_queue_t *queue, bool pat
 {
     /* The look for the client is a system call, so the keys of a root share one in each pass. */
     uint64_t pass = root->caller->service->pass;
-    bool looks = root->client_checked_pass != pass;
-    root->client_checked_pass = pass;
+    bool looks = root->admission.client_checked_pass != pass;
+    root->admission.client_checked_pass = pass;
     if (looks && (s_is_abandoned (root, now_ms) ||
                   (queue && patient && s_is_unwanted (root, queue->entry.flow, now_ms))))
         return DROPPED_ABANDONED;
@@ -224,17 +244,17 @@ static dropped_t s_find_verdict (job_t *root, const job_queue_t *queue, bool pat
             return DROPPED_ABANDONED;
     }
     if (queue && patient && s_left_ms (root, queue, now_ms) == 0)
-        return root->stalled ? DROPPED_STALLED : DROPPED_EXCESS;
+        return root->admission.stalled ? DROPPED_STALLED : DROPPED_EXCESS;
     return queue && s_is_excess (root, queue, stands, now_ms) ? DROPPED_EXCESS : DROPPED_NOT;
 }
 
 /*  The verdict stays with the root, so that no other key of its command is begun. */
 static void s_judge (job_t *root, const job_queue_t *queue, bool stands, uint64_t now_ms)
 {
-    if (root->dropped != DROPPED_NOT)
+    if (root->admission.dropped != DROPPED_NOT)
         return;
-    root->dropped = s_find_verdict (root, queue, queue->is_session, stands, now_ms);
-    if (root->dropped == DROPPED_ABANDONED && queue->is_session)
+    root->admission.dropped = s_find_verdict (root, queue, queue->is_session, stands, now_ms);
+    if (root->admission.dropped == DROPPED_ABANDONED && queue->is_session)
         fair_queue_note_overload (queue->entry.flow, now_ms);
 }
 
@@ -247,7 +267,7 @@ static void s_drop (job_t *job)
             "the command has waited too long, and its client may have sent it elsewhere"};
     if (job->queue)
         lanes_leave (job);
-    job_fail (job, OUTCOME_AGAIN, reasons[job->root->dropped]);
+    job_fail (job, OUTCOME_AGAIN, reasons[job->root->admission.dropped]);
     job_finish (job);
 }
 
@@ -255,11 +275,11 @@ bool lanes_refuses (job_t *job)
 {
     job_t *root = job->root;
     const service_t *service = job->caller->service;
-    if (service->max_wait_ms > 0 && root->dropped == DROPPED_NOT) {
+    if (service->max_wait_ms > 0 && root->admission.dropped == DROPPED_NOT) {
         bool patient = key_patterns_is_session (&service->patterns, action_key (&job->action, 0));
-        root->dropped = s_find_verdict (root, NULL, patient, false, clock_now_ms ());
+        root->admission.dropped = s_find_verdict (root, NULL, patient, false, clock_now_ms ());
     }
-    if (root->dropped == DROPPED_NOT)
+    if (root->admission.dropped == DROPPED_NOT)
         return false;
     s_drop (job);
     return true;
@@ -274,7 +294,7 @@ static void s_drop_refused (job_queue_t *queue, bool stands, uint64_t now_ms)
         const job_t *before = TAILQ_PREV (job, job_list, waiting);
         if (!before || before->root != job->root) /* A unit has one verdict. */
             s_judge (job->root, queue, stands, now_ms);
-        if (job->root->dropped != DROPPED_NOT) {
+        if (job->root->admission.dropped != DROPPED_NOT) {
             TAILQ_REMOVE (&queue->waiting, job, waiting);
             TAILQ_INSERT_TAIL (&dropped, job, waiting);
         }
@@ -361,8 +381,9 @@ static bool s_has_stalled (const job_t *root, const dispatch_t *request, uint64_
 {
     if (request->stalled || request->status == CW_OVERLOADED)
         return true;
-    bool wakes = root->silence_ms > 0 &&
-                 now_ms < root->silence_ms + WAKING_TIMEOUTS * s_timeout_ms (root->caller->service);
+    bool wakes = root->admission.silence_ms > 0 &&
+                 now_ms < root->admission.silence_ms +
+                              WAKING_TIMEOUTS * s_timeout_ms (root->caller->service);
     return wakes && (request->status == CW_UNAVAILABLE || request->status == CW_UNKNOWN);
 }
 
@@ -372,9 +393,9 @@ bool lanes_note_stall (job_t *job, size_t count, const dispatch_t *request)
     if (!job->queue->is_session || !s_has_stalled (job->root, request, now_ms))
         return false;
     for (; job && count-- > 0; job = TAILQ_NEXT (job, waiting)) {
-        job->root->stalled = true;
+        job->root->admission.stalled = true;
         if (request->stalled && !request->answered)
-            job->root->silence_ms = now_ms;
+            job->root->admission.silence_ms = now_ms;
     }
     return true;
 }
@@ -389,9 +410,9 @@ void lanes_note_shed (job_queue_t *queue, size_t count)
     batcher_t *batcher = queue->batcher;
     uint64_t now_ms = clock_now_ms (), rest_ms = REST_MIN_MS;
     for (job_t *job = TAILQ_FIRST (&queue->waiting); count-- > 0; job = TAILQ_NEXT (job, waiting)) {
-        if (job->root->shed_ms == 0)
-            job->root->shed_ms = now_ms;
-        rest_ms = MAX (rest_ms, now_ms - job->root->shed_ms);
+        if (job->root->admission.shed_ms == 0)
+            job->root->admission.shed_ms = now_ms;
+        rest_ms = MAX (rest_ms, now_ms - job->root->admission.shed_ms);
     }
     queue->resume_ms = now_ms + MIN (rest_ms, REST_MAX_UNITS * batcher->concurrency_limit.unit_ms);
     concurrency_limit_shrink (&batcher->concurrency_limit, lanes_lane (queue));

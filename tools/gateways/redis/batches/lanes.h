@@ -22,14 +22,16 @@
 lane_t lanes_lane (const job_queue_t *queue);
 /*  Makes a key due. It has waiting jobs, and is in no list. */
 void lanes_add (job_queue_t *queue);
-/*  Takes a job that has joined its key, and makes the key due. A single command takes the key out
- *  of the bulk lane.
+/*  Takes a job that has joined the queue's `waiting`, and makes the key due. A single command takes
+ *  the key out of the bulk lane.
  *
  *  An EXEC starts all its jobs at once, but only a window of them make their keys due. The others
  *  are *deferred*. Such a job still runs with its unit, or if another job makes its key due. */
-void lanes_join (job_t *job);
+void lanes_join (job_t *job, job_queue_t *queue);
 /*  Takes a job that is about to end, and admits the next deferred one. */
 void lanes_leave (job_t *job);
+/*  Notes that a batch begins for the queue's first `count` jobs. */
+void lanes_note_batch (const job_queue_t *queue, size_t count);
 /*  Removes and returns the next key that may have a batch, or NULL. It may have lost its jobs. */
 job_queue_t *lanes_next (batcher_t *batcher);
 /*  Refuses the commands that have waited too long in their queue. */
@@ -45,6 +47,9 @@ bool lanes_refuses (job_t *job);
  *  JOB_FAILOVER_MS is enough, and so is an arrival just after the gateway has stood still. If that
  *  has lasted for the time-out, a write is abandoned even if its client keeps the connection. */
 bool lanes_is_abandoned (const job_t *job);
+/*  A command's client is looked for once in a pass of the event loop. This allows a further
+ *  look. */
+void lanes_check_client_again (job_t *job);
 /*  Takes a key whose first `count` jobs the nodes have refused as overloaded. It rests a while. */
 void lanes_note_shed (job_queue_t *queue, size_t count);
 

@@ -37,6 +37,6 @@ void last_write_remember (batch_t *batch, const write_reply_t *written)
                 &job->caller->floors[job->caller->floors_count++ % LIMIT_REDIS_FLOORS_COUNT],
                 fits ? queue : NULL);
     job_t *first = TAILQ_FIRST (&batch->taken);
-    if (first->reserves_key && written->tag.size == sizeof first->tag)
-        memcpy (first->tag, written->tag.data, sizeof first->tag);
+    if (first->on_key.reserves_key)
+        job_keep_tag (first, written->tag);
 }

@@ -16,7 +16,8 @@ static bool s_is_getex (const action_t *action)
 static int64_t s_time_ms (const job_t *job)
 {
     const action_t *action = &job->action;
-    if (job->parent || job->conditional || job->second_try || job->needs_read || job->maybe_stored)
+    if (job->parent || job_is_conditional (job) || job->on_key.second_try ||
+        job->on_key.needs_read || job->on_key.maybe_stored)
         return 0;
     int64_t time, per_second = 0;
     if (action->verb->fast_path == FAST_PATH_EXPIRE && action->count == 3)
@@ -79,5 +80,5 @@ void lazy_renewal_give_up (batch_t *batch)
 {
     job_t *job = TAILQ_FIRST (&batch->queue->waiting);
     for (size_t i = 0; i < batch->job_count; i++, job = TAILQ_NEXT (job, waiting))
-        job->second_try = true;
+        job_set_second_try (job, true);
 }

@@ -15,11 +15,11 @@
 static bool s_is_decided (const job_t *job, bool regions)
 {
     const job_queue_t *queue = job->queue;
-    if (job->root->conditional)
+    if (job_is_conditional (job))
         return true;
-    if (queue->relaxed || job->second_try || !job->depends_on_read)
+    if (queue->relaxed || job->on_key.second_try || !job->on_key.depends_on_read)
         return false;
-    return !regions || job->follows_read ||
+    return !regions || job->on_key.follows_read ||
            queue->batcher->service->options->quorum == CW_QUORUM_EACH;
 }
 
@@ -33,7 +33,7 @@ static size_t s_plan (const job_queue_t *queue, size_t max, method_t *method)
     *method = METHOD_MERGING;
     for (job_t *job = TAILQ_FIRST (&queue->waiting); job && count < max;
          job = TAILQ_NEXT (job, waiting)) {
-        bool merges = !job->root->conditional && (queue->relaxed || job->second_try);
+        bool merges = !job_is_conditional (job) && (queue->relaxed || job->on_key.second_try);
         if (runs && merges != (*method == METHOD_MERGING))
             break;
         if (!merges)
@@ -102,7 +102,7 @@ void ordering_condition (batch_t *batch)
         batch->copy.expiry_is_relative = false;
     for (job_t *job = TAILQ_FIRST (&batch->taken); job; job = TAILQ_NEXT (job, waiting)) {
         decided |= job->changed && s_is_decided (job, false);
-        sums |= job->changed && job->root->conditional;
+        sums |= job->changed && job_is_conditional (job);
     }
     if (decided)
         key_copy_make_conditional (&batch->copy, sums);
@@ -150,9 +150,9 @@ void ordering_describe_write (const batch_t *batch, request_t *write)
     bool decided = HAS (request, write, if_unchanged), conditional = false;
     method_t method = batch->method;
     for (job_t *job = TAILQ_FIRST (&batch->taken); job; job = TAILQ_NEXT (job, waiting)) {
-        conditional |= job->root->conditional;
+        conditional |= job_is_conditional (job);
         /* A write that stays in its region merges anyway, and so does one of a relaxed key. */
-        if (!decided && (job->queue->relaxed || (job->changed && job->depends_on_read)))
+        if (!decided && (job->queue->relaxed || (job->changed && job->on_key.depends_on_read)))
             method = METHOD_MERGING;
     }
     uint32_t majority = cluster->n > 0 ? cluster->n / 2 + 1 : 0;
@@ -174,11 +174,11 @@ bool ordering_may_merge (const batch_t *batch)
     if (batch->method == METHOD_MERGING || batch->queue->batcher->service->no_merge)
         return false;
     for (job_t *job = TAILQ_FIRST (&batch->taken); job; job = TAILQ_NEXT (job, waiting), count--)
-        if (job->root->conditional)
+        if (job_is_conditional (job))
             return false;
     for (job_t *job = TAILQ_FIRST (&batch->queue->waiting); count-- > 0;
          job = TAILQ_NEXT (job, waiting))
-        if (job->root->conditional)
+        if (job_is_conditional (job))
             return false;
     return true;
 }
@@ -235,24 +235,25 @@ void ordering_end_first_try (batch_t *batch, outcome_t outcome, bool merges, con
     /* Only the jobs of a write share its doubt or its refusal. */
     size_t count = outcome == OUTCOME_AGAIN || TAILQ_EMPTY (&batch->taken) ? batch->job_count : 0;
     for (job_t *job = TAILQ_FIRST (&batch->taken); job; job = TAILQ_NEXT (job, waiting)) {
-        job->maybe_stored |= doubt && job->changed;
-        job->root->in_doubt |= doubt && job->changed;
-        count += outcome != OUTCOME_AGAIN;
+        if (doubt && job->changed)
+            job_note_doubt (job);
+        if (outcome != OUTCOME_AGAIN)
+            count++;
     }
     batch_put_back (batch);
     for (job_t *job = TAILQ_FIRST (&queue->waiting), *next; count-- > 0; job = next) {
         next = TAILQ_NEXT (job, waiting);
-        bool goes_on = (merges || doubt) && !service->no_merge && !job->root->conditional &&
-                       !job->root->in_doubt;
+        bool goes_on = (merges || doubt) && !service->no_merge && !job_is_conditional (job) &&
+                       !job->root->command.in_doubt;
         /* The doubt about another job's write is no sign of a lost majority. */
-        job->second_try = goes_on && !doubt;
-        if (job->second_try && !queue->relaxed)
+        job_set_second_try (job, goes_on && !doubt);
+        if (job->on_key.second_try && !queue->relaxed)
             fallback_log_explain (&service->merges, why);
         if (goes_on)
             continue;
         TAILQ_REMOVE (&queue->waiting, job, waiting);
         TAILQ_INSERT_TAIL (&batch->taken, job, waiting);
-        if (doubt && !job->maybe_stored)
+        if (doubt && !job->on_key.maybe_stored)
             job_fail (job, OUTCOME_AGAIN, BATCH_NO_ANSWER);
         else
             job_fail (job, outcome, why);

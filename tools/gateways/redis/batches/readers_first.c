@@ -25,8 +25,8 @@ void readers_first_note_write (const batch_t *batch)
     if (!wanted)
         return;
     uint64_t now_ms = clock_now_ms ();
-    uint64_t latest_ms =
-        TAILQ_FIRST (&batch->taken)->root->arrived_ms + s_budget_ms (queue->batcher->service);
+    uint64_t latest_ms = TAILQ_FIRST (&batch->taken)->root->command.arrived_ms +
+                         s_budget_ms (queue->batcher->service);
     queue->readers.until_ms = MIN (now_ms + MIN (now_ms - batch->began_ms, TIME_MAX_MS), latest_ms);
 }
 

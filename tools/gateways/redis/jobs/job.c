@@ -96,7 +96,7 @@ static void s_account (job_t *self)
 {
     size_t more = self->action.reply.buffer.size - self->reply_bytes;
     self->reply_bytes += more;
-    self->root->all_reply_bytes += more;
+    self->root->command.reply_bytes += more;
     self->caller->reply_bytes += more;
     self->caller->service->figures.held_bytes += (uint64_t) (ssize_t) more;
 }
@@ -110,7 +110,7 @@ job_t *job_new (caller_t *caller, const verb_t *verb, words_t words)
                     .words = words};
     buffer_init (&self->action.reply.buffer, LIMIT_REDIS_REPLY_BYTES);
     TAILQ_INIT (&self->children);
-    TAILQ_INIT (&self->backlog);
+    TAILQ_INIT (&self->admission.backlog);
     caller->request_bytes += sizeof *self + words.bytes;
     caller->service->figures.held_bytes += sizeof *self + words.bytes;
     return self;
@@ -120,6 +120,8 @@ void job_adopt (job_t *parent, job_t *child)
 {
     child->parent = parent;
     child->root = parent->root;
+    parent->command.exclusive |= child->command.exclusive;
+    job_isolate (parent, child->command.isolation);
     TAILQ_INSERT_TAIL (&parent->children, child, sibling);
 }
 
@@ -153,14 +155,28 @@ void job_destroy (job_t **self_p)
     self->caller->service->figures.held_bytes -= sizeof *self + self->words.bytes;
     free (self->words.items);
     bytes_clear (&self->script);
-    free (self->state);
+    free (self->verb_state);
     free (self->why);
     free (self);
     *self_p = NULL;
 }
 
+void job_enter (job_t *self, job_state_t state)
+{
+    static const unsigned before[] = {
+        [JOB_STARTED] = 1u << JOB_NEW | 1u << JOB_DEFERRED | 1u << JOB_QUEUED,
+        [JOB_DEFERRED] = 1u << JOB_STARTED,
+        [JOB_QUEUED] = 1u << JOB_STARTED | 1u << JOB_DEFERRED,
+        [JOB_DONE] = 1u << JOB_STARTED,
+    };
+    assert (before[state] & 1u << self->state);
+    assert ((self->queue != NULL) == (state == JOB_DEFERRED || state == JOB_QUEUED));
+    self->state = state;
+}
+
 void job_begin (job_t *self)
 {
+    job_enter (self, JOB_STARTED);
     self->database = self->caller->database;
     self->action.reply.resp3 = self->caller->resp3;
     self->action.value_bytes = self->caller->service->cluster.value_bytes;
@@ -173,11 +189,11 @@ void job_classify (job_t *self, const job_t *before)
     action_class_t class = action_class (&self->action);
     if (before && before->root == self->root) {
         action_class_t earlier = action_class (&before->action);
-        self->follows_read = before->follows_read || earlier == ACTION_READ;
+        self->on_key.follows_read = before->on_key.follows_read || earlier == ACTION_READ;
         /* The reply of the earlier command shows what this SET replaces. */
-        self->depends_on_read = class == ACTION_SET && earlier != ACTION_SET;
+        self->on_key.depends_on_read = class == ACTION_SET && earlier != ACTION_SET;
     }
-    self->depends_on_read |= class == ACTION_CHANGE;
+    self->on_key.depends_on_read |= class == ACTION_CHANGE;
 }
 
 void job_advance (job_t *self)
@@ -193,10 +209,21 @@ void job_advance (job_t *self)
         job_finish (self);
 }
 
+void job_await (job_t *self)
+{
+    self->running++;
+}
+
+void job_resume (job_t *self)
+{
+    self->running--;
+    job_advance (self);
+}
+
 void job_suspend (job_t *self, job_list_t *list)
 {
     TAILQ_INSERT_TAIL (list, self, waiting);
-    self->running++;
+    job_await (self);
 }
 
 void job_resume_all (job_list_t *list)
@@ -205,8 +232,7 @@ void job_resume_all (job_list_t *list)
     TAILQ_CONCAT (&due, list, waiting);
     for (job_t *job; (job = TAILQ_FIRST (&due));) {
         TAILQ_REMOVE (&due, job, waiting);
-        job->running--;
-        job_advance (job);
+        job_resume (job);
     }
 }
 
@@ -217,24 +243,29 @@ void job_forget_run (job_t *self)
     s_account (self);
 }
 
+void job_note_undone (job_t *self)
+{
+    self->changed = false;
+}
+
 void job_run (job_t *self, key_copy_t *key)
 {
     size_t changes = key->changes;
     uint64_t began_us = clock_now_us ();
     self->action.reply.buffer.maximum =
         LIMIT_REDIS_REPLY_BYTES -
-        MIN (self->root->all_reply_bytes, LIMIT_REDIS_REPLY_BYTES - SMALL_BYTES);
-    key->keeps_expiry = self->spared;
+        MIN (self->root->command.reply_bytes, LIMIT_REDIS_REPLY_BYTES - SMALL_BYTES);
+    key->keeps_expiry = self->on_key.spared;
     if (self->root->action.stopped)
         job_hold_back (self);
     self->action.guarded =
         self->script.size > 0 && session_guard_holds (self, action_key (&self->action, 0));
-    if (!self->root->aborted && self->outcome == OUTCOME_GOOD)
+    if (!self->root->command.aborted && self->outcome == OUTCOME_GOOD)
         action_run (&self->action, key);
     if (self->action.stopped)
         job_hold_back (self);
     self->changed = key->changes != changes;
-    self->depends_on_read |=
+    self->on_key.depends_on_read |=
         self->changed && key->type == KEY_NONE; /* Its expiry time has passed. */
     s_account (self);
     size_t fitting = MIN (1 + WINDOW_BYTES / (1 + self->reply_bytes), LIMIT_REDIS_WINDOW_COUNT);
@@ -250,13 +281,13 @@ void job_fail (job_t *self, outcome_t outcome, const char *why)
     if (outcome <= self->outcome)
         return;
     free (self->why);
-    self->outcome = self->maybe_stored ? OUTCOME_UNKNOWN : outcome;
+    self->outcome = self->on_key.maybe_stored ? OUTCOME_UNKNOWN : outcome;
     self->why = memory_string (why);
 }
 
 void job_hold_back (job_t *self)
 {
-    self->root->failed_by_guard |=
+    self->root->command.failed_by_guard |=
         self->outcome == OUTCOME_GOOD && self->root->outcome == OUTCOME_GOOD;
     job_fail (self, OUTCOME_AGAIN,
               "the last read of this session has failed, so this write could wipe it; read the key "
@@ -281,7 +312,7 @@ static void s_explain (job_t *self)
      * NOPERM promises that nothing has changed. */
     if (self->outcome == OUTCOME_UNKNOWN)
         resp_error (reply, "%s the outcome is unknown: %s",
-                    self->root->conditional ? "UNKNOWN" : "ERR", self->why);
+                    job_is_conditional (self) ? "UNKNOWN" : "ERR", self->why);
     else if (self->changed)
         resp_error (reply, "%s the command has stored some changes, and then failed: %s",
                     self->outcome == OUTCOME_REFUSED ? "PARTIAL" : "ERR", self->why);
@@ -289,10 +320,11 @@ static void s_explain (job_t *self)
         resp_error (reply, "%s%s", self->outcome == OUTCOME_AGAIN ? "TRYAGAIN " : RESP_REFUSED,
                     self->why);
     figures->unknown += self->outcome == OUTCOME_UNKNOWN;
-    figures->unavailable += self->outcome == OUTCOME_AGAIN &&
-                            (self->dropped == DROPPED_NOT || self->dropped == DROPPED_STALLED);
-    figures->overloaded += self->dropped == DROPPED_EXCESS;
-    figures->abandoned += self->dropped == DROPPED_ABANDONED;
+    figures->unavailable +=
+        self->outcome == OUTCOME_AGAIN &&
+        (self->admission.dropped == DROPPED_NOT || self->admission.dropped == DROPPED_STALLED);
+    figures->overloaded += self->admission.dropped == DROPPED_EXCESS;
+    figures->abandoned += self->admission.dropped == DROPPED_ABANDONED;
 }
 
 void job_note_refusal (job_t *self)
@@ -326,17 +358,108 @@ void job_finish (job_t *self)
                : refused || self->outcome == OUTCOME_REFUSED)
         job_note_refusal (self);
     s_account (self);
-    self->done = true;
+    job_enter (self, JOB_DONE);
     if (!parent) {
         bool served =
             self->outcome == OUTCOME_GOOD || self->outcome == OUTCOME_UNKNOWN || self->changed;
-        self->caller->service->figures.spared += self->spared && served;
-        self->caller->service->figures.merged += (self->merged || self->catching_up) && served;
+        self->caller->service->figures.spared += self->on_key.spared && served;
+        self->caller->service->figures.merged +=
+            (self->command.merged || self->command.catching_up) && served;
         caller_wake (self->caller);
         return;
     }
     job_fail (parent, self->outcome, self->why);
     parent->changed |= self->changed;
-    parent->running--;
-    job_advance (parent);
+    job_resume (parent);
+}
+
+/* ---- what a command demands ---- */
+
+void job_note_arrival (job_t *self, uint64_t arrived_ms)
+{
+    self->command.began_us = clock_now_us ();
+    self->command.arrived_ms = arrived_ms;
+}
+
+void job_isolate (job_t *self, isolation_t isolation)
+{
+    self->command.isolation = MAX (self->command.isolation, isolation);
+}
+
+void job_make_exclusive (job_t *self)
+{
+    self->command.exclusive = true;
+}
+
+void job_note_many_keys (job_t *self)
+{
+    self->command.many_keys = true;
+}
+
+/* ---- the job's command ---- */
+
+bool job_is_conditional (const job_t *self)
+{
+    return self->root->command.isolation >= ISOLATION_DECIDED;
+}
+
+void job_set_aborted (job_t *self, bool aborted)
+{
+    self->root->command.aborted = aborted;
+}
+
+void job_note_merged (job_t *self)
+{
+    self->root->command.merged = true;
+}
+
+void job_note_catching_up (job_t *self)
+{
+    self->root->command.catching_up = true;
+}
+
+/* ---- a job with verb.run ---- */
+
+void job_set_database (job_t *self, unsigned database)
+{
+    assert (self->state == JOB_STARTED);
+    self->database = database;
+}
+
+void job_reserve_key (job_t *self)
+{
+    assert (self->state == JOB_NEW && self->parent);
+    self->on_key.reserves_key = true;
+}
+
+void job_keep_tag (job_t *self, bytes_t tag)
+{
+    if (tag.size == sizeof self->on_key.tag)
+        memcpy (self->on_key.tag, tag.data, tag.size);
+}
+
+void job_set_spared (job_t *self, bool spared)
+{
+    self->on_key.spared = spared;
+}
+
+void job_set_second_try (job_t *self, bool second_try)
+{
+    self->on_key.second_try = second_try;
+}
+
+void job_require_read (job_t *self)
+{
+    self->on_key.needs_read = true;
+}
+
+void job_note_maybe_stored (job_t *self)
+{
+    self->on_key.maybe_stored = true;
+}
+
+void job_note_doubt (job_t *self)
+{
+    job_note_maybe_stored (self);
+    self->root->command.in_doubt = true;
 }

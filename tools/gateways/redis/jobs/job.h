@@ -77,8 +77,7 @@ typedef struct {
     histogram_t latencies; /* of the commands since the last report to a node */
 } service_t;
 
-/*  A connection passes through these states in their order, and may be destroyed in the last
- *  two. */
+/*  A connection passes through these states in their order. It ends in one of the last two. */
 typedef enum {
     CALLER_SERVING,
     CALLER_CLOSING,   /* No further command is read. Those that were read get their replies. */
@@ -129,87 +128,126 @@ typedef enum { OUTCOME_GOOD, OUTCOME_AGAIN, OUTCOME_REFUSED, OUTCOME_UNKNOWN } o
 /*  Why lanes.h has failed a command. */
 typedef enum { DROPPED_NOT, DROPPED_EXCESS, DROPPED_STALLED, DROPPED_ABANDONED } dropped_t;
 
-struct job {
-    action_t action; /* It must be the first member. */
-    caller_t *caller;
-    unsigned database;
+/*  job_enter asserts the transitions. A job with verb.advance never waits in a queue. */
+typedef enum {
+    JOB_NEW,      /* It is parsed, or a MULTI has collected it. */
+    JOB_STARTED,  /* It is in no queue: before and after its batch, or while it advances. */
+    JOB_DEFERRED, /* It is in its key's queue, but does not make the key due yet (lanes.h). */
+    JOB_QUEUED,   /* It waits for a batch of its key, or is in one. */
+    JOB_DONE,     /* Its reply is complete. */
+} job_state_t;
+
+/*  How a command is kept apart from other writers, from weak to strong. It only rises. */
+typedef enum {
+    ISOLATION_MAY_MERGE, /* Without a majority, it gets a second try (ordering.h). */
+    ISOLATION_DECIDED,   /* It has a condition or an exact key, so it is decided or fails. */
+    ISOLATION_WATCHED,   /* Plain writes defeat it too: an EXEC after a WATCH, or a RENAME. */
+} isolation_t;
+
+/*  What holds for a client's command as a whole. Only that of a root job counts. */
+typedef struct {
     uint64_t began_us;
-    uint64_t arrived_ms; /* This root job did not reach the machine earlier. */
-    uint64_t shed_ms;    /* when the nodes first refused this root job as overloaded, or 0 */
-    uint64_t silence_ms; /* when its request last ended without any node's answer, or 0 */
-    bool stalled;        /* This root job has outlasted the time-out of a request (lanes.h). */
-    waits_t waits;       /* of a root job */
-    dropped_t dropped;   /* of a root job */
-    bool begun;          /* A batch has begun for this root job. */
-    bool many_keys;      /* This root job yields as a pipeline does. */
-    uint64_t
-        client_checked_pass; /* the last pass in which lanes.h has looked for this root's client */
-    bool exclusive;          /* no other job of its connection runs beside it */
-    bool conditional; /* This root job has a condition or an exact key: it is decided or fails. */
-    bool in_doubt;    /* A write of this root job has an unknown outcome. */
-    bool merged;      /* This root job has had a second try (ordering.h). */
-    bool catching_up; /* Its reply rests on owners that are catching up. */
-    bool watches;     /* Plain writes defeat it too: an EXEC after a WATCH, or a RENAME. */
-    bool aborted;     /* In an EXEC: its watched key has changed, so its commands do not run. */
-    bool failed_by_guard; /* of a root job (session_guard.h) */
-    bool done;
-    bool changed;      /* it or a child has written */
+    uint64_t arrived_ms; /* The command did not reach the machine earlier. */
+    isolation_t isolation;
+    bool exclusive;       /* No other job of its connection runs beside it. */
+    bool many_keys;       /* It yields to other commands, as a pipeline does (lanes.h). */
+    bool in_doubt;        /* One of its writes has an unknown outcome. */
+    bool merged;          /* It has had a second try (ordering.h). */
+    bool catching_up;     /* Its reply rests on owners that are catching up. */
+    bool aborted;         /* It is an EXEC whose watched key has changed, so nothing runs. */
+    bool failed_by_guard; /* See session_guard.h. */
+    size_t reply_bytes;   /* of the root and all jobs below it */
+    waits_t waits;        /* Only slow_log.c writes it. */
+    cpu_meter_t scripts;  /* their CPU time outside of batches; only on_scripts.c writes it */
+} job_command_t;
+
+/*  How a command has fared in the queues. Only that of a root job counts, and lanes.c writes it. */
+typedef struct {
+    bool has_batch; /* A batch has begun for the command. */
+    bool stalled;   /* It has outlasted the time-out of a request (lanes.h). */
+    dropped_t dropped;
+    uint64_t shed_ms;             /* when the nodes first refused it as overloaded, or 0 */
+    uint64_t silence_ms;          /* when its request last ended without any node's answer, or 0 */
+    uint64_t client_checked_pass; /* the last pass in which its client was looked for */
+    size_t admitted;              /* its jobs in JOB_QUEUED */
+    job_list_t backlog;           /* its jobs in JOB_DEFERRED */
+} job_admission_t;
+
+/*  What a job with verb.run, be it a root or a child, keeps from one batch to the next. */
+typedef struct {
+    bool depends_on_read;         /* What it writes depends on its read (ordering.h). */
+    bool follows_read;            /* An earlier command of its MULTI only reads the key. */
+    bool second_try;              /* Its next batch merges (ordering.h). */
+    bool needs_read;              /* A write without a read (fast_path.h) was not enough for it. */
+    bool maybe_stored;            /* An earlier write for this job may have been stored. */
+    bool spared;                  /* It is a renewal that stores nothing (lazy_renewal.h). */
+    bool reserves_key;            /* for its parent, until batcher_release */
+    uint8_t tag[LIMIT_TAG_BYTES]; /* With `reserves_key`: the key's, after its read or write. */
+} job_on_key_t;
+
+/*  A *root* job is a client's command, and a *child* is a part of its parent. Any module may read a
+ *  job. Only job.c writes it, unless a comment names another writer. */
+struct job {
+    action_t action; /* It must be the first member. The job's verb writes the reply. */
+    caller_t *caller;
+    job_state_t state;
+    unsigned database;
+    bool changed;      /* It or a child has written. */
     outcome_t outcome; /* the gravest of it and its children */
     char *why;         /* of that outcome; owned */
 
-    job_t *parent, *root;
+    job_t *parent, *root; /* A root has no parent, and is its own root. */
     job_list_t children;
-    size_t running; /* children */
+    size_t running; /* its children that have started, and other events that it awaits */
     TAILQ_ENTRY (job) sibling;
 
-    size_t step; /* `step`, `sum` and `state` are for `advance`. */
-    int64_t sum;
-    void *state;         /* freed with the job */
-    bytes_t script;      /* the Lua source of an EVAL; owned */
-    cpu_meter_t scripts; /* of a root: the CPU time of its scripts outside of batches */
+    job_command_t command;
+    job_admission_t admission;
+    job_on_key_t on_key;
 
-    struct job_queue *queue; /* for which it waits */
+    /* Only the job's verb writes these: */
+    size_t step;
+    int64_t sum;
+    void *verb_state; /* freed with the job */
+    bytes_t script;   /* the Lua source of an EVAL; owned */
+
+    struct job_queue *queue; /* in JOB_DEFERRED and JOB_QUEUED, else NULL; lanes.c writes it */
     TAILQ_ENTRY (job) waiting;
-    size_t admitted;    /* of a root: its jobs that wait for a batch, and are not deferred */
-    job_list_t backlog; /* of a root: its deferred jobs */
-    bool deferred;      /* It does not make its key due yet (lanes.h). */
     TAILQ_ENTRY (job) backlog_link;
-    bool depends_on_read; /* It is about its write (ordering.h). */
-    bool follows_read;    /* An earlier command of its MULTI only reads the key. */
-    bool second_try;
-    bool needs_read;   /* A write without a read (fast_path.h) was not enough for it. */
-    bool maybe_stored; /* An earlier write for this job may have been stored. */
-    bool spared;       /* It is a renewal that stores nothing (lazy_renewal.h). */
-    bool reserves_key; /* for its parent, until batcher_release */
-    uint8_t
-        tag[LIMIT_TAG_BYTES]; /* If it reserves its key, this is the tag of its decided write. */
 
     /* Internal: */
     words_t words;
     size_t reply_bytes;
-    size_t all_reply_bytes; /* of a root: all replies below it */
 };
 
 /*  Consumes the words. The verb may be set later. */
 job_t *job_new (caller_t *caller, const verb_t *verb, words_t words);
 /*  A child that has not started. It borrows the bytes of its arguments. */
 job_t *job_new_child (job_t *parent, const verb_t *verb, const bytes_t *arguments, size_t count);
+/*  The parent becomes as exclusive and as isolated as the child. */
 void job_adopt (job_t *parent, job_t *child);
 /*  Destroys the children, none of which may run. */
 void job_drop_children (job_t *self);
 void job_destroy (job_t **self_p);
 
+/*  For this module and lanes.c. A job has its `queue` exactly in the states that need one. */
+void job_enter (job_t *self, job_state_t state);
 /*  For batcher_start_job: the job takes its connection's present database and protocol. */
 void job_begin (job_t *self);
 /*  Notes what a job with verb.run needs of its batch. `before` waits just before it, or is NULL. */
 void job_classify (job_t *self, const job_t *before);
 void job_advance (job_t *self);
+/*  Keeps the job from advancing until job_resume. Call it inside `advance`. */
+void job_await (job_t *self);
+void job_resume (job_t *self);
 /*  Makes the job wait in the list until job_resume_all advances it. Call it inside `advance`. */
 void job_suspend (job_t *self, job_list_t *list);
 void job_resume_all (job_list_t *list);
 /*  Runs a job with verb.run on a copy. That can be undone until the job is finished. */
 void job_run (job_t *self, key_copy_t *key);
 void job_forget_run (job_t *self);
+/*  Notes that the changes of the job's children are undone. */
+void job_note_undone (job_t *self);
 /*  Sets an outcome, whose error becomes the reply of the job and of its parents. */
 void job_fail (job_t *self, outcome_t outcome, const char *why);
 /*  Fails a job that would replace a guarded key (session_guard.h). */
@@ -220,6 +258,38 @@ outcome_t job_outcome (cw_status_t status, bool write);
 void job_note_refusal (job_t *self);
 /*  Ends a job with verb.run. It may be destroyed from here on. */
 void job_finish (job_t *self);
+
+/* ---- what a command demands; each takes a root, or a command that a MULTI will adopt ---- */
+
+void job_note_arrival (job_t *self, uint64_t arrived_ms);
+/*  Raises the isolation to this level, unless it is higher. */
+void job_isolate (job_t *self, isolation_t isolation);
+void job_make_exclusive (job_t *self);
+void job_note_many_keys (job_t *self);
+
+/* ---- the job's command; each takes any job of that command ---- */
+
+/*  Returns true if the command must be decided or fail. */
+bool job_is_conditional (const job_t *self);
+void job_set_aborted (job_t *self, bool aborted);
+void job_note_merged (job_t *self);
+void job_note_catching_up (job_t *self);
+
+/* ---- a job with verb.run ---- */
+
+/*  For verb.prepare: the job's key is in another database than its connection. */
+void job_set_database (job_t *self, unsigned database);
+void job_reserve_key (job_t *self);
+/*  A tag of another size is ignored. */
+void job_keep_tag (job_t *self, bytes_t tag);
+void job_set_spared (job_t *self, bool spared);
+void job_set_second_try (job_t *self, bool second_try);
+void job_require_read (job_t *self);
+void job_note_maybe_stored (job_t *self);
+/*  The job's write may be stored, and its command gets no second try. */
+void job_note_doubt (job_t *self);
+
+/* ---- the gateway, and a connection ---- */
 
 /*  Returns true if a node answers. It may refuse the gateway's own credentials, if the question is
  *  `for_user` who has a token. */

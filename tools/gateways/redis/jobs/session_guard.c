@@ -100,7 +100,7 @@ static void s_note_read (const job_t *job, unsigned database)
     const bytes_t *key;
     for (size_t i = 0; (key = action_key (&job->action, i)); i++) {
         const guarded_key_t *old = s_guard (self, database, *key);
-        if (old && job->root->failed_by_guard)
+        if (old && job->root->command.failed_by_guard)
             continue; /* Otherwise a MULTI that reads first would never pass. */
         uint64_t retry = old && s_holds (job, database, *key) ? 0 : s_retry_id (&job->action);
         s_remove (self, s_find (self, s_hash (database, *key)));
@@ -112,9 +112,10 @@ static void s_note_read (const job_t *job, unsigned database)
 void session_guard_note (const job_t *root)
 {
     session_guard_t *self = &root->caller->guard;
-    if (root->outcome == OUTCOME_GOOD && (self->count == 0 || root->aborted))
+    if (root->outcome == OUTCOME_GOOD && (self->count == 0 || root->command.aborted))
         return;
-    if (root->dropped == DROPPED_ABANDONED) /* Its client had sent all its writes before. */
+    if (root->admission.dropped ==
+        DROPPED_ABANDONED) /* Its client had sent all its writes before. */
         return;
     unsigned database = root->database;
     for (const job_t *job = s_first (root); job; job = s_next (job, &database))

@@ -24,9 +24,15 @@ static const uint64_t s_bounds_us[SLOW_LOG_BUCKETS_COUNT] = {
 
 void slow_log_note_wait (job_t *job, wait_t wait, uint64_t from_us, uint64_t until_us)
 {
-    waits_t *waits = &job->root->waits;
+    waits_t *waits = &job->root->command.waits;
     waits->us[wait] += until_us - MIN (MAX (from_us, waits->until_us), until_us);
     waits->until_us = MAX (waits->until_us, until_us);
+}
+
+void slow_log_note_request (job_t *job, bool defeated)
+{
+    job->root->command.waits.requests++;
+    job->root->command.waits.defeats += defeated;
 }
 
 typedef struct {
@@ -70,7 +76,7 @@ static shown_t s_show (const job_t *job)
 
 static void s_write_waits (resp_t *entry, const job_t *job, uint64_t took_us)
 {
-    const waits_t *waits = &job->waits;
+    const waits_t *waits = &job->command.waits;
     const uint64_t *us = waits->us;
     uint64_t queue_us = took_us - MIN (took_us, us[WAIT_READ] + us[WAIT_WRITE] + us[WAIT_RUN]);
     char text[LIMIT_SENTENCE_BYTES];
@@ -122,7 +128,7 @@ void slow_log_note_end (const job_t *job)
     slow_log_t *self = &job->caller->service->slow_log;
     const login_t *login = job->caller->login;
     const verb_t *verb = job->action.verb;
-    uint64_t took_us = clock_now_us () - job->began_us;
+    uint64_t took_us = clock_now_us () - job->command.began_us;
     /* The words of an unknown command are not checked, and may be a value. */
     if (self->min_us == 0 || took_us < self->min_us || !(verb->name || verb->run))
         return;

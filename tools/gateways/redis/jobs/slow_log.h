@@ -41,6 +41,8 @@ extern const verb_t slow_log_verbs[]; /* the subcommands */
 
 /*  Notes a time that the job, or its root, has spent so. */
 void slow_log_note_wait (struct job *job, wait_t wait, uint64_t from_us, uint64_t until_us);
+/*  Counts a request to the nodes for the job's root. `defeated`: it has ended with `changed`. */
+void slow_log_note_request (struct job *job, bool defeated);
 /*  Takes a root job that has ended, and still has its children. Logs it if it was slow. */
 void slow_log_note_end (const struct job *job);
 void slow_log_clear (slow_log_t *self);

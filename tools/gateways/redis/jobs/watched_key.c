@@ -17,13 +17,13 @@ void watched_key_clear (watched_key_t *self)
 
 static void s_compare (action_t *action, key_copy_t *key)
 {
-    ((job_t *) action)->root->aborted =
-        key->changes > 0 || !bytes_equal (key->read->tag, action->words[2]);
+    job_set_aborted ((job_t *) action,
+                     key->changes > 0 || !bytes_equal (key->read->tag, action->words[2]));
 }
 
 static bool s_enter_database (job_t *job)
 {
-    job->database = (unsigned) job->step;
+    job_set_database (job, (unsigned) job->step);
     return true;
 }
 
@@ -38,12 +38,13 @@ void watched_key_guard (const watched_key_t *self, job_t *exec, bool last)
         bytes_view (memcpy (copy, self->name.data, size), size),
         bytes_view (memcpy (copy + size, self->tag, sizeof self->tag), sizeof self->tag)};
     job_t *guard = job_new_child (exec, &comparing[last], arguments, 2);
-    guard->state = copy;
+    guard->verb_state = copy;
     guard->step = self->database;
-    exec->conditional = exec->watches = true;
-    exec->exclusive |= last;
-    if (last)
+    job_isolate (exec, ISOLATION_WATCHED);
+    if (last) {
+        job_make_exclusive (exec);
         return;
+    }
     TAILQ_REMOVE (&exec->children, guard, sibling);
     TAILQ_INSERT_HEAD (&exec->children, guard, sibling);
 }
@@ -65,7 +66,7 @@ static bool s_prepare (job_t *job)
     }
     watched_key_clear (self);
     *self = (watched_key_t){bytes_copy (name.data, name.size), .database = job->database};
-    job->conditional = true;
+    job_isolate (job, ISOLATION_DECIDED);
     return true;
 }
 
