@@ -672,6 +672,7 @@ static void s_read (batch_t *self)
     }
     if (self->method == METHOD_DECIDED && !self->reads_details)
         GIVE (request, request, decided, true);
+    /* With the context of the key's last write as its `floor`, the get sees that write. */
     if (queue->floor.size > 0 && (!request->decided || queue->last_write_merged))
         GIVE (request, request, floor, bytes_lend (queue->floor));
     if (queue->wait_for && !request->decided)
