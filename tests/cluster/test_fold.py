@@ -41,14 +41,23 @@ class Case(ClusterCase):
 
 
 class Fold(Case):
+    def has_shares(self, key, count):
+        """A node with a busy replica has another owner mint its add. So each node adds again, without changing the sum."""
+        if self.flags(key) == [SHARE] * count:
+            return True
+        for node, amount in itertools.product(range(3), (1, -1)):
+            self.do("add", key, node, amount=amount)
+        return False
+
     def test_a_busy_count_is_folded(self):
         self.begin(3, n=3, r=3, w=3, settings={"delete/grace": 1, "request/timeout": 20000})
-        for _ in range(4):
+        for life in range(1, 5):
             for node, key in itertools.product(range(3), ("busy", "resting")):
                 self.do("add", key, node)
+            wait_for(lambda: all(self.has_shares(key, 3 * life) for key in ("busy", "resting")), "a share of each process")
             self.nodes.stop()
             self.nodes.start()
-        self.assertEqual(self.flags("busy"), [SHARE] * 12)
+        self.assertEqual([self.flags("busy"), self.flags("resting")], [[SHARE] * 12] * 2)
         self.assertEqual(self.command("export", "before").status, 0)
         read = self.do("get", "resting")["context"]
         counts = itertools.count(13)
