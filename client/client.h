@@ -50,10 +50,12 @@ struct cw_client {
     bool greets_before_write;   /* So even the first write gets `until`. */
     cw_quorum_t quorum;
     bool discovers; /* see failover.h */
-    /* A gateway's client asks for the members before its first request, and may
-     * send every op to a learned member. */
-    bool gateway;
-    bool service; /* It borrows `directory`, even without discovery, and gathers (owners.h). */
+    /* A *service* is a program that runs for long, such as a gateway. Its clients borrow one
+     * `directory`, and their health checks never rest. Any other client is a *library's*. */
+    bool service;
+    /* A service with discovery asks for the members before its first request, and may send every
+     * op to a learned member. */
+    bool discovers_eagerly;
     struct directory *directory;
     /* Digests of clusters' ids, for cluster_check.c; 0: none. */
     uint64_t expected, cluster;

@@ -107,7 +107,7 @@ void dispatch_refuse (dispatch_t *job, cw_status_t status, reason_t reason, cons
 }
 
 /*  Makes the node that has served the job the current one, to which new jobs go. An owner does not
- *  become current, or a key's coordinator would keep changing. Nor does a node that a gateway has
+ *  become current, or a key's coordinator would keep changing. Nor does a node that a service has
  *  left since the try began. */
 static void s_note_served (const dispatch_t *job, cw_client_t *client, bytes_t region,
                            size_t reply_bytes)
@@ -123,7 +123,7 @@ static void s_note_served (const dispatch_t *job, cw_client_t *client, bytes_t r
     else if (overtaken) /* An owner has had less time, which proves less. */
         node_health_observe (&overtaken->health, SEEN_FAILURE, now_ms);
     node_order_served (client, job->link, region);
-    if (job->at_owner || (client->health_table && job->chose_current && job->link != current))
+    if (job->at_owner || (client->service && job->chose_current && job->link != current))
         client->current = current;
     /* A busy key is slow at any node. */
     if (small && !(job->prefers_first_owner && owners_has_rival (client, job->key, now_ms)))
@@ -320,11 +320,11 @@ bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client, bool wai
     bool fails = link_state (link, now_ms) >= NODE_UNRESPONSIVE;
     if (waits && job->link >= job->link_count && !job->at_owner) /* a member that is not ready */
         return fails || node_order_has_other (client, choice, job->link, now_ms);
-    if (!fails || (job->for_one_node && !client->health_table))
+    if (!fails || (job->for_one_node && !client->service))
         return false;
     /* A library's health checks rest between its calls. So before it returns to a node that has
      * failed in this pass, this node gets a chance of its own. */
-    if (client->health_table || link->watch.ping_missed_ms > job->began_ms)
+    if (client->service || link->watch.ping_missed_ms > job->began_ms)
         choice.asked = 0;
     choice.after_id = waits ? 0 : job->id;
     return node_order_has_other (client, choice, job->link, now_ms);

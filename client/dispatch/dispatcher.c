@@ -526,7 +526,7 @@ static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link, bool s
         owners_tend (self->client, link, self->woke_ms);
     bool wanted = self->blocking || (given && self->options.connections) ||
                   !TAILQ_EMPTY (&tries->held) || link_pollfd (link).fd >= 0 ||
-                  (given && self->client->gateway && self->client->members.learn_ms == 0);
+                  (given && self->client->discovers_eagerly && self->client->members.learn_ms == 0);
     tries->connection_id = wanted && link_connected (link) ? link_connection_id (link) : 0;
     health_check_take_handshake (self->client, link, self->woke_ms);
     bool waits = wanted && !s_may_carry (self, link, self->woke_ms);
@@ -745,7 +745,8 @@ static void s_init (dispatcher_t *self, cw_client_t *client, const dispatcher_op
     self->answer_bytes = ANSWER_BYTES;
     self->pause_ms = PAUSE_MS;
     self->expiry_ms = self->resume_ms = UINT64_MAX;
-    self->look_ms = options->connections || (client->gateway && !self->blocking) ? 0 : UINT64_MAX;
+    self->look_ms =
+        options->connections || (client->discovers_eagerly && !self->blocking) ? 0 : UINT64_MAX;
     buffer_init (&self->buffer, LIMIT_PEER_FRAME_BYTES);
     TAILQ_INIT (&self->waiting);
     TAILQ_INIT (&self->ready);
@@ -761,7 +762,7 @@ dispatcher_t *dispatcher_new (cw_client_t *client, const dispatcher_options_t *o
     s_init (self, client, options);
     call_add_links (client, options->connections);
     client->checks_health = options->bulk;
-    if (client->checks_health && client->health_table)
+    if (client->checks_health && client->service)
         atomic_store (&client->health_table->is_checked, true);
     size_t max = (size_t) sysconf (_SC_OPEN_MAX) / 4;
     size_t members =

@@ -42,13 +42,13 @@ static uint64_t s_bit (const dispatch_t *job, size_t link)
     return node_order_bit (dispatch_choice (job, 0), link);
 }
 
-/*  A gateway counts the unresponsive nodes as asked, unless all are: its health checks never rest.
+/*  A service counts the unresponsive nodes as asked, unless all are: its health checks never rest.
  *  Returns the number of the other nodes. */
 static uint32_t s_skip_unresponsive (dispatch_t *job, const cw_client_t *client)
 {
     uint64_t skipped = 0;
     uint32_t others = 0;
-    for (size_t i = 0; client->health_table && i < job->node_count; i++)
+    for (size_t i = 0; client->service && i < job->node_count; i++)
         if (node_health_is_unresponsive (&client->links[i].health))
             skipped |= s_bit (job, i);
         else

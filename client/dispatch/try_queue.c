@@ -43,7 +43,7 @@ static health_wait_t s_oldest_wait (const try_queue_t *self, const cw_client_t *
     bool flying = !TAILQ_EMPTY (&self->flying);
     const dispatch_t *job = TAILQ_FIRST (flying ? &self->flying : &self->held);
     if (!job ||
-        (!client->health_table && (job->for_one_node || !(job->has_others || job->key.size > 0))))
+        (!client->service && (job->for_one_node || !(job->has_others || job->key.size > 0))))
         return (health_wait_t){.began_ms = UINT64_MAX};
     return (health_wait_t){job->began_ms + (flying ? job->limits.upload_ms : 0),
                            job->limits.silent_ms};

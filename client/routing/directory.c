@@ -73,7 +73,7 @@ void directory_lend (directory_t *self, cw_client_t *client)
     client->health_table = self ? &self->health_table : NULL;
     for (link_t *link = client->links; link < client->links + client->count; link++)
         node_health_share (&link->health, client->health_table, link->digest);
-    client->gateway = client->discovers = client->discovers && self;
+    client->discovers_eagerly = client->discovers = client->discovers && self;
     client->service = self != NULL;
     if (client->service) {
         directory_destroy (&client->directory);
@@ -206,7 +206,7 @@ const directory_facts_t *directory_facts (const directory_t *self)
 
 bool directory_is_awaited (const cw_client_t *client)
 {
-    return client->gateway && !directory_facts (client->directory)->is_heard;
+    return client->discovers_eagerly && !directory_facts (client->directory)->is_heard;
 }
 
 directory_members_t directory_members (directory_t *self)

@@ -47,7 +47,7 @@ directory_t *directory_new_beside (directory_t *other);
 void directory_destroy (directory_t **self_p);
 
 /*  Sets up a new client for the `cartwheel` command, so that even its first write has `until`
- *  (greeting.h). A gateway passes the directory that its clients share, which must outlive them.
+ *  (greeting.h). A service passes the directory that its clients share, which must outlive them.
  *  Other commands pass NULL, and do not fail over. */
 void directory_lend (directory_t *self, cw_client_t *client);
 
@@ -59,7 +59,7 @@ const member_status_t *directory_own_row (const status_reply_t *status, bool *ha
 size_t directory_take (directory_t *self, const cw_client_t *client, const status_reply_t *status,
                        bool given, uint64_t asked_ms);
 
-/*  Returns true if the client shares a gateway's directory, and no reply has filled that yet. */
+/*  Returns true if the client shares a service's directory, and no reply has filled that yet. */
 bool directory_is_awaited (const cw_client_t *client);
 
 const directory_facts_t *directory_facts (const directory_t *self);

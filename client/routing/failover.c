@@ -20,7 +20,7 @@
 /*  The directory is refreshed after AGE_MS, or after AGE_MEMBER_MS per member if that is longer. */
 #define AGE_MS 10000u
 #define AGE_MEMBER_MS 1000u
-/*  A gateway whose node knows no other member asks again after this time, which then doubles. */
+/*  A service whose node knows no other member asks again after this time, which then doubles. */
 #define LONELY_MS 250u
 
 static bool s_is_on (const cw_client_t *client)
@@ -37,7 +37,7 @@ bool failover_is_for_any_member (const request_t *request)
 bool failover_suits (const cw_client_t *client, const request_t *request)
 {
     return s_is_on (client) && client->members.count > 0 &&
-           (client->gateway || failover_is_for_any_member (request));
+           (client->discovers_eagerly || failover_is_for_any_member (request));
 }
 
 /* ---- learning ---- */
@@ -46,12 +46,13 @@ void failover_learn (cw_client_t *client, link_t *link, uint64_t now_ms)
 {
     uint64_t number = link_connection_id (link);
     bool given = link < client->links + client->given;
-    bool lost = client->gateway && link->status.pending && link->status.connection_id != number;
+    bool lost =
+        client->discovers_eagerly && link->status.pending && link->status.connection_id != number;
     if (!s_is_on (client) || number == 0 || (!lost && now_ms < client->members.learn_ms))
         return;
-    /* Only a gateway asks before a reply about a key has brought the node's clock. */
+    /* Only an eager client asks before a reply about a key has brought the node's clock. */
     if ((given || client->members.needed) && link_state (link, now_ms) < NODE_EJECTED &&
-        (client->gateway || link->clock_known_on == number)) {
+        (client->discovers_eagerly || link->clock_known_on == number)) {
         client->members.learn_ms = now_ms + AGE_MS;
         discovery_send (client, link, &link->status, "status", NULL);
     }
@@ -66,7 +67,7 @@ static void s_take_members (cw_client_t *client, const link_t *link, const statu
     size_t count = directory_take (client->directory, client, status, given, link->status.sent_ms);
     if (count > 1)
         client->members.learn_ms = link->status.sent_ms + MAX (count * AGE_MEMBER_MS, AGE_MS);
-    else if (client->gateway && given && !cluster_check_rejects (client, link)) {
+    else if (client->discovers_eagerly && given && !cluster_check_rejects (client, link)) {
         client->members.lonely_ms = MIN (MAX (2 * client->members.lonely_ms, LONELY_MS), AGE_MS);
         client->members.learn_ms = now_ms + client->members.lonely_ms;
     }
@@ -164,9 +165,9 @@ static member_progress_t s_reach (cw_client_t *client, link_t *link, uint64_t no
         discovery_send (client, link, &link->status, "status", NULL);
     if (named)
         return link_state (link, now_ms) <= NODE_SLOW ? MEMBER_SERVES : MEMBER_FAILS;
-    /* One user's bad token must not mark the node for all users of a gateway. */
+    /* One user's bad token must not mark the node for all users of a service. */
     if (link_state (link, now_ms) >= NODE_UNRESPONSIVE ||
-        (client->health_table && link_status (link).stage == ZMTP_REFUSED))
+        (client->service && link_status (link).stage == ZMTP_REFUSED))
         return MEMBER_FAILS;
     uint64_t since_ms = MAX (link->member.since_ms, connected ? link->status.sent_ms : 0);
     bool refused = connected ? !link->status.pending
@@ -243,7 +244,7 @@ bool failover_tend (cw_client_t *client, size_t limit, uint64_t now_ms)
     bool busy = false;
     for (size_t i = 0; i < MIN (client->count, limit); i++)
         s_take_status (client, &client->links[i], now_ms);
-    if ((client->gateway || client->seeks_owners) &&
+    if ((client->discovers_eagerly || client->seeks_owners) &&
         client->members.version != directory_facts (client->directory)->version)
         s_list_members (client, limit);
     size_t count = MIN (client->count, limit);
@@ -261,7 +262,7 @@ bool failover_tend (cw_client_t *client, size_t limit, uint64_t now_ms)
         return busy;
     if (!s_search (client, count, false, now_ms) && client->members.needed)
         s_search (client, count, true, now_ms);
-    for (size_t i = 0; client->members.needed && !client->health_table && i < client->given; i++)
+    for (size_t i = 0; client->members.needed && !client->service && i < client->given; i++)
         link_connected (&client->links[i]); /* A call may be waiting for any of them. */
     return true;
 }

@@ -14,7 +14,7 @@
 
 #include "client/client.h"
 
-/*  Returns true if most nodes behind the first `count` links of a gateway are unresponsive. A node
+/*  Returns true if most nodes behind the first `count` links of a service are unresponsive. A node
  *  counts once, with all its links: those to its spare port, and to the shards that the ring
  *  names. */
 bool health_check_lacks_majority (const cw_client_t *client, size_t count);
@@ -31,7 +31,7 @@ void health_check_take_bytes (link_t *link, uint64_t now_ms);
 /*  A link's oldest try. */
 typedef struct {
     uint64_t began_ms;  /* when it began to wait for the node; UINT64_MAX: there is none */
-    uint32_t silent_ms; /* of its try_limits.h. A gateway goes by the client's time-out. */
+    uint32_t silent_ms; /* of its try_limits.h. A service goes by the client's time-out. */
 } health_wait_t;
 
 #define HEALTH_CHECK_PING_SHARE 4u /* A quiet node is pinged after this share of its limit. */

@@ -17,14 +17,14 @@
 #define RIVAL_MS 60000u  /* A key counts as contested for this time after a `changed`. */
 #define CONNECT_MS 1000u /* An owner is given up if connecting fails for this time. */
 /*  A node is left out if it is not ready after this time and so many calls. Each call can take its
- *  link only one step further, and a quiet gateway makes few calls. */
+ *  link only one step further, and a quiet service makes few calls. */
 #define WAIT_MS 1000u
 #define WAIT_COUNT 8u
 #define STAY_MS 1000u    /* between two moves from a slow node */
 #define BACKLOG_MS 5000u /* A backlog has ended if no move was asked for in this time. */
 #define GAIN_SHARE 8u    /* A move back must promise this share more replies. */
 
-/*  Without discovery, a gateway needs the ring only to choose among its given nodes. */
+/*  Without discovery, a service needs the ring only to choose among its given nodes. */
 static bool s_needs_ring (const cw_client_t *client)
 {
     return client->seeks_owners || client->direct || (client->service && client->given > 1);
@@ -117,8 +117,8 @@ size_t owners_choose (cw_client_t *client, const request_t *request, size_t give
     const link_t *usual = &client->links[given];
     if (!homes || !HAS (request, request, key))
         return given;
-    /* While a gateway's given node fails, no request waits for the checks of its failover. */
-    bool fails = client->health_table && link_state (usual, now_ms) >= NODE_EJECTED;
+    /* While a service's given node fails, no request waits for the checks of its failover. */
+    bool fails = client->service && link_state (usual, now_ms) >= NODE_EJECTED;
     if (!fails && (!greeting_is_answered (usual) || usual->cluster == 0 ||
                    usual->cluster != homes->route.cluster_id))
         return given;
@@ -238,11 +238,11 @@ void owners_choose_usual (cw_client_t *client, uint64_t now_ms)
     client->usual.replies++;
     if (client->given < 2 || !homes || homes->route.partitions == 0)
         return;
-    if (client->gateway && !client->usual.chosen) {
+    if (client->discovers_eagerly && !client->usual.chosen) {
         if (!s_greet_all (client, now_ms))
             return;
         s_pick (client, now_ms);
-    } else if (client->current != client->usual.node && (client->gateway || client->health_table))
+    } else if (client->current != client->usual.node && client->service)
         s_return (client, now_ms);
     if (client->current == client->usual.node) {
         client->usual.connection_id = link_connection_id (&client->links[client->current]);

@@ -1,11 +1,11 @@
-/*  owners.h - sends a request of a gateway or a bulk call to an owner of its key.
+/*  owners.h - sends a request of a service or a bulk call to an owner of its key.
  *
  *  That saves a hop, and spreads the work of coordinating. The ring and the links are those of
  *  direct_routing.h. A request stays with its given node if that is an owner, so a cluster of n
  *  nodes gets no further connections. An owner in that node's zone comes next: the fewer nodes
  *  coordinate, the fuller are their bundles.
  *
- *  If a key has had a rival writer, a gateway's decided gets and conditional writes go to its first
+ *  If a key has had a rival writer, a service's decided gets and conditional writes go to its first
  *  owner that is ready, in the order of route_homes. That order is the same at each gateway of a
  *  region. So the writes to a busy key queue at one coordinator, and their ballots do not defeat
  *  each other. For all keys, this would spread the bundles, and double the CPU time of a write.

@@ -31,7 +31,7 @@ typedef enum {
     SEEN_MEMBER, /* It is no stranger, or no longer one. */
 } observation_t;
 
-/*  The unresponsive nodes of a gateway, for all its threads. Zeroed: none. If two nodes need the
+/*  The unresponsive nodes of a service, for all its threads. Zeroed: none. If two nodes need the
  *  same place, the later one stays. */
 #define HEALTH_TABLE_COUNT 1024u
 typedef struct health_table {
