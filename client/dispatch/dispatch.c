@@ -1,17 +1,9 @@
-/*  dispatch.c - decides where each try of a job goes, and how long it may take. dispatcher.c owns
- *  the queues and the sockets, and calls these functions in each state:
+/*  dispatch.c - the states of a job, where each of its tries goes, and how long that may take.
+ *  dispatcher.c owns the queues and the sockets, and retry.h gives the step after a failed try.
  *
- *      state   entered by                 what holds
- *      ready   _begin, RETRY_NOW          No try is under way. `status` is the latest outcome.
- *      held    _prepare, _choose, _route  `link` and `limits` are set.
- *      flying  _encode                    The node may carry out the request.
- *      paused  RETRY_AFTER_PAUSE          A pass has failed, and the job persists.
- *      ended   _take_reply, RETRY_NEVER   _conclude gives the status, and frees `message`.
- *
- *  A job also ends at its deadline, unless _extends pauses it. The *given* links are the caller's
- *  endpoints, and further links lead to learned members and to owners of keys. Only a write becomes
- *  `in_doubt` by a try, and it stays so. A blocking call gets its link from _route, any other job
- *  from _choose. After a failed try, retry.h gives the step.
+ *  The *given* links are the caller's endpoints, and further links lead to learned members and to
+ *  owners of keys. A blocking call gets its link from dispatch_route, any other job from
+ *  dispatch_choose. Only a write gets in doubt by a try, and it stays so.
  */
 #include "dispatch.h"
 
@@ -33,6 +25,37 @@
 #define BUCKETS_BITS 10u
 #define WAYS_COUNT 16u             /* put_ids in a bucket, the newest first */
 #define SPREAD 0x9e3779b97f4a7c15u /* spreads sequential put_ids over the buckets */
+
+/* ---- states ---- */
+
+/*  state    entered after                 what holds
+ *  NEW      _begin                        The job is in no queue.
+ *  WAITING  the start, with PACE_YIELDS   Its time has not begun.
+ *  READY    the start, RETRY_NOW, _hedge  No try is current. `status` is the latest outcome.
+ *  HELD     _begin_try                    The try has a link, and has not been sent.
+ *  FLYING   _encode, _unhedge             The node may carry out the request.
+ *  PAUSED   RETRY_AFTER_PAUSE, _extend    No try is awaited. A `replace` may pause after _begin.
+ *  ENDED    a final reply, RETRY_NEVER,   _conclude gives the status, and frees `message`.
+ *           the deadline */
+
+#define BIT(name) (1u << DISPATCH_##name)
+
+/*  The states that may come before each one. */
+static const unsigned s_before[DISPATCH_ENDED + 1] = {
+    [DISPATCH_WAITING] = BIT (NEW),
+    [DISPATCH_READY] = BIT (NEW) | BIT (WAITING) | BIT (HELD) | BIT (FLYING) | BIT (PAUSED),
+    [DISPATCH_HELD] = BIT (READY),
+    [DISPATCH_FLYING] = BIT (READY) | BIT (HELD),
+    [DISPATCH_PAUSED] = BIT (NEW) | BIT (HELD) | BIT (FLYING) | BIT (ENDED),
+    [DISPATCH_ENDED] = BIT (READY) | BIT (HELD) | BIT (FLYING),
+};
+
+void dispatch_enter (dispatch_t *job, dispatch_state_t state)
+{
+    assert (s_before[state] & 1u << job->state);
+    assert (state != DISPATCH_PAUSED || job->hedged.id == 0);
+    job->state = state;
+}
 
 static bool s_is_success (cw_status_t status)
 {
@@ -83,7 +106,8 @@ static void s_take_put_id (dispatch_t *job, const cw_client_t *client, const req
     job->put_digest =
         (bytes_read_number (id, 8) * SPREAD + bytes_read_number (id + 8, 8)) * SPREAD | 1;
     job->conditional = HAS (request, request, if_unchanged);
-    job->in_doubt |= request->again || (job->conditional && s_was_in_doubt (job, client));
+    if (request->again || (job->conditional && s_was_in_doubt (job, client)))
+        job->in_doubt = true;
 }
 
 /*  Returns true if an earlier try stays in doubt after the last one. It does after `bad_request`,
@@ -114,21 +138,23 @@ static void s_note_served (const dispatch_t *job, cw_client_t *client, bytes_t r
 {
     size_t current = client->current;
     uint64_t now_ms = client->links[job->link].answered_us / 1000;
-    if (job->is_turn_step)
+    if (job->request.is_turn_step)
         return;
-    bool small = job->key.size > 0 && job->kind != TRY_LARGE && reply_bytes < TRY_LARGE_BYTES;
+    bool small = job->request.key.size > 0 && job->request.kind != TRY_LARGE &&
+                 reply_bytes < TRY_LARGE_BYTES;
     link_t *overtaken = job->hedged.id != 0 && small ? &client->links[job->hedged.link] : NULL;
     if (overtaken && !job->hedged.at_owner)
         outlier_mark_slow (&overtaken->health.outlier, now_ms);
     else if (overtaken) /* An owner has had less time, which proves less. */
         node_health_observe (&overtaken->health, SEEN_FAILURE, now_ms);
     node_order_served (client, job->link, region);
-    if (job->at_owner || (client->service && job->chose_current && job->link != current))
+    if (job->try.at_owner || (client->service && job->try.chose_current && job->link != current))
         client->current = current;
     /* A busy key is slow at any node. */
-    if (small && !(job->prefers_first_owner && owners_has_rival (client, job->key, now_ms)))
-        node_order_timed (client, job->link, job->class, (uint32_t) (now_ms - job->began_ms),
-                          now_ms);
+    if (small &&
+        !(job->request.prefers_first_owner && owners_has_rival (client, job->request.key, now_ms)))
+        node_order_timed (client, job->link, job->request.class,
+                          (uint32_t) (now_ms - job->try.began_ms), now_ms);
 }
 
 /*  Keeps the strongest *absence*: a refusal's word on how likely it is that the key does not exist.
@@ -148,11 +174,11 @@ bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t stat
                           const write_reply_t *head, bytes_t reply, const char *message)
 {
     link_t *link = &client->links[job->link];
-    if (job->key.size > 0)
+    if (job->request.key.size > 0)
         link->key_answered_on = link_connection_id (link);
-    if (job->kind == TRY_LARGE)
-        client->upload_pace = try_limits_next_pace (client->upload_pace, job->queued_bytes,
-                                                    link->answered_us / 1000 - job->began_ms);
+    if (job->request.kind == TRY_LARGE)
+        client->upload_pace = try_limits_next_pace (client->upload_pace, job->try.queued_bytes,
+                                                    link->answered_us / 1000 - job->try.began_ms);
     job->status = status;
     job->answered = true;
     call_refusal_t refusal =
@@ -161,14 +187,14 @@ bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t stat
         job->lacked_time = refusal.late;
     if (s_is_success (status))
         s_note_served (job, client, head->region, reply.size);
-    else if (status == CW_UNKNOWN && job->counter.needed && !job->write)
+    else if (status == CW_UNKNOWN && job->counter.needed && !job->request.write)
         dispatch_refuse (job, CW_UNAVAILABLE, REASON_NONE, COUNTER_NO_TICKET);
     else
         dispatch_refuse (job, status, refusal.reason, message);
     job->got_absence = false;
     if (job->before_write && status == CW_UNAVAILABLE)
         s_take_absence (job, client, reply);
-    return call_settles (job->status, job->write) || job->absence.level == ABSENCE_LIKELY;
+    return call_settles (job->status, job->request.write) || job->absence.level == ABSENCE_LIKELY;
 }
 
 /* ---- the next try ---- */
@@ -180,9 +206,9 @@ void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool pe
     if (job->replace && job->replace->shares_time)
         job->timeout_ms = (uint32_t) (MAX (job->replace->hot.deadline_ms, now_ms + 1) - now_ms);
     uint32_t timeout_ms = job->timeout_ms ? job->timeout_ms : (uint32_t) client->timeout_ms;
-    memset (&job->absence, 0, sizeof *job - offsetof (dispatch_t, absence));
+    memset (&job->state, 0, sizeof *job - offsetof (dispatch_t, state));
     job->try_timeout_ms = persists ? MIN (timeout_ms, (uint32_t) client->timeout_ms) : timeout_ms;
-    job->link = job->given_link = (uint32_t) (job->link % client->given);
+    job->link = job->try.given_link = (uint32_t) (job->link % client->given);
     job->deadline_ms = now_ms + job->timeout_ms - job->waited_ms;
     job->waited_ms = 0;
     job->link_count = (uint32_t) client->given;
@@ -191,6 +217,11 @@ void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool pe
     job->lacked_time = true;
     job->status = CW_NO_NODE;
     client->traffic.requests++;
+}
+
+void dispatch_begin_pass (dispatch_t *job)
+{
+    job->pass = (dispatch_pass_t){0};
 }
 
 bool dispatch_withdraws (dispatch_t *job)
@@ -210,46 +241,49 @@ static bool s_are_all_down (const cw_client_t *client)
     return true;
 }
 
-bool dispatch_extends (dispatch_t *job, const cw_client_t *client, uint64_t now_ms)
+void dispatch_note_stall (dispatch_t *job, const cw_client_t *client, uint64_t now_ms)
 {
-    if (call_settles (job->status, job->write))
-        return false;
     job->stalled = now_ms + DISPATCH_LEFT_MS >= job->deadline_ms &&
                    (job->answered || !s_are_all_down (client));
+}
+
+bool dispatch_extend (dispatch_t *job, uint64_t now_ms)
+{
     uint32_t extension_ms = job->in_doubt && job->extension_ms ? job->extension_ms (job) : 0;
     if (extension_ms == 0)
         return false;
     job->deadline_ms = now_ms + extension_ms;
     job->answered = false;
-    job->asked = 0;
     job->refusals = job->slow_refusals = 0;
-    job->spill = (dispatch_spill_t){0};
+    dispatch_begin_pass (job);
     return true;
 }
 
-/*  Sets what depends on the kind of the job's request. */
-static void s_classify_request (dispatch_t *job, const cw_client_t *client,
-                                const request_t *request)
+static dispatch_request_t s_classify_request (const dispatch_t *job, const cw_client_t *client,
+                                              const request_t *request)
 {
     bool decided = request->decided || job->conditional;
     bool each =
         bytes_equal (request->quorum, bytes_text ("each")) || client->quorum == CW_QUORUM_EACH;
-    job->write = HAS (request, request, put_id) || HAS (request, request, ticket) ||
-                 dispatch_restores (request);
-    job->strict = request->strict || decided;
-    job->quorum = MAX (request->r, request->w);
-    job->prefers_first_owner = owners_prefers_first (client, request);
-    job->is_turn_step = HAS (request, request, holder);
-    job->class = (job->write ? OUTLIER_WRITE : 0u) | (decided || each ? OUTLIER_WIDE : 0u);
-    bool once = decided || job->is_turn_step || HAS (request, request, ticket);
-    job->plain = job->write && !once;
-    job->written_bytes = (uint32_t) (data_value_bytes (request) + request->object.size);
-    if (job->written_bytes >= TRY_LARGE_BYTES)
-        job->kind = TRY_LARGE;
+    dispatch_request_t self = {
+        .key = bytes_lend (request->key),
+        .quorum = MAX (request->r, request->w),
+        .written_bytes = (uint32_t) (data_value_bytes (request) + request->object.size),
+        .write = HAS (request, request, put_id) || HAS (request, request, ticket) ||
+                 dispatch_restores (request),
+        .strict = request->strict || decided,
+        .is_turn_step = HAS (request, request, holder),
+        .prefers_first_owner = owners_prefers_first (client, request)};
+    self.class = (self.write ? OUTLIER_WRITE : 0u) | (decided || each ? OUTLIER_WIDE : 0u);
+    bool once = decided || self.is_turn_step || HAS (request, request, ticket);
+    self.plain = self.write && !once;
+    if (self.written_bytes >= TRY_LARGE_BYTES)
+        self.kind = TRY_LARGE;
     else if (once)
-        job->kind = TRY_ONCE;
+        self.kind = TRY_ONCE;
     else
-        job->kind = job->write ? TRY_PLAIN : TRY_READ;
+        self.kind = self.write ? TRY_PLAIN : TRY_READ;
+    return self;
 }
 
 request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_t *prepared)
@@ -263,12 +297,17 @@ request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_
     }
     counter_prepare (&job->counter, client, prepared);
     s_take_put_id (job, client, request);
-    s_classify_request (job, client, request);
-    job->persists |= job->counter.needed && job->pace == PACE_SHEDS; /* as in a blocking call */
-    job->key = bytes_lend (request->key);
-    if (job->is_turn_step)
-        owners_note_turn (client, job->key, clock_now_ms ());
+    job->request = s_classify_request (job, client, request);
+    if (job->counter.needed && job->pace == PACE_SHEDS)
+        job->persists = true; /* as in a blocking call */
+    if (job->request.is_turn_step)
+        owners_note_turn (client, job->request.key, clock_now_ms ());
     return request;
+}
+
+bool dispatch_is_at_member (const dispatch_t *job)
+{
+    return job->link >= job->link_count && !job->try.at_owner;
 }
 
 node_choice_t dispatch_choice (const dispatch_t *job, size_t first)
@@ -277,9 +316,9 @@ node_choice_t dispatch_choice (const dispatch_t *job, size_t first)
                            .node_count = job->node_count,
                            .members_end = job->members_end,
                            .first = first,
-                           .asked = job->asked,
+                           .asked = job->pass.asked,
                            .connects = job->blocking,
-                           .spills = job->spill.active};
+                           .spills = job->pass.spill.mode != SPILL_NONE};
 }
 
 /*  Returns the best link from `first` on. A repeat prefers the node of the last try. */
@@ -287,7 +326,7 @@ static uint32_t s_choose_link (const dispatch_t *job, const cw_client_t *client,
                                uint64_t now_ms)
 {
     node_choice_t choice = dispatch_choice (job, first);
-    if (job->repeats_at_node)
+    if (job->try.repeats_at_node)
         choice.asked = ~node_order_bit (choice, job->link);
     if (job->hedged.id != 0)
         choice.asked |= node_order_bit (choice, job->hedged.link);
@@ -296,7 +335,15 @@ static uint32_t s_choose_link (const dispatch_t *job, const cw_client_t *client,
 
 static uint32_t s_mean_ms (const dispatch_t *job, const cw_client_t *client)
 {
-    return client->links[job->link].health.outlier.mean_ms[job->class];
+    return client->links[job->link].health.outlier.mean_ms[job->request.class];
+}
+
+/*  A hedge adds load, so none is sent while nodes refuse requests as `overloaded`. */
+static bool s_may_hedge (const dispatch_t *job, const cw_client_t *client, uint64_t now_ms)
+{
+    if (job->request.kind != TRY_READ || job->hedged.id != 0)
+        return false;
+    return job->status != CW_OVERLOADED && now_ms >= client->retry_budget.reduced_ms;
 }
 
 /*  Decides how the try at the chosen link is watched. */
@@ -305,41 +352,61 @@ static void s_plan_try (dispatch_t *job, const cw_client_t *client, uint64_t now
     const node_choice_t choice = dispatch_choice (job, 0);
     bool unasked = !job->for_one_node && node_order_has_other (client, choice, job->link, now_ms);
     bool learned = !job->for_one_node && job->members_end > 0;
-    job->limits =
-        try_limits_of (job->try_timeout_ms, job->kind, job->written_bytes, s_mean_ms (job, client));
-    job->has_others = job->link_count > 1 || job->at_owner || learned;
-    job->may_hedge = job->kind == TRY_READ && unasked && job->hedged.id == 0 &&
-                     job->status != CW_OVERLOADED && now_ms >= client->retry_budget.reduced_ms;
-    job->is_probed = !job->may_hedge && job->key.size > 0 && (unasked || learned);
+    job->try.limits = try_limits_of (job->try_timeout_ms, job->request.kind,
+                                     job->request.written_bytes, s_mean_ms (job, client));
+    job->try.has_others = job->link_count > 1 || job->try.at_owner || learned;
+    if (unasked && s_may_hedge (job, client, now_ms))
+        job->try.watch = WATCH_HEDGE;
+    else if (job->request.key.size > 0 && (unasked || learned))
+        job->try.watch = WATCH_PROBE;
+    else
+        job->try.watch = WATCH_NONE;
 }
 
-bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client, bool waits, uint64_t now_ms)
+/*  Returns true if the try's node does not respond, and another one can take the try. Unless
+ *  `after_id` is 0, the other node must have answered a later request than that. */
+static bool s_has_better_node (const dispatch_t *job, const cw_client_t *client, uint64_t after_id,
+                               uint64_t now_ms)
 {
     const link_t *link = &client->links[job->link];
-    node_choice_t choice = dispatch_choice (job, 0);
-    bool fails = link_state (link, now_ms) >= NODE_UNRESPONSIVE;
-    if (waits && job->link >= job->link_count && !job->at_owner) /* a member that is not ready */
-        return fails || node_order_has_other (client, choice, job->link, now_ms);
-    if (!fails || (job->for_one_node && !client->service))
+    if (link_state (link, now_ms) < NODE_UNRESPONSIVE)
         return false;
+    if (job->for_one_node && !client->service)
+        return false;
+    node_choice_t choice = dispatch_choice (job, 0);
     /* A library's health checks rest between its calls. So before it returns to a node that has
      * failed in this pass, this node gets a chance of its own. */
-    if (client->service || link->watch.ping_missed_ms > job->began_ms)
+    if (client->service || link->watch.ping_missed_ms > job->try.began_ms)
         choice.asked = 0;
-    choice.after_id = waits ? 0 : job->id;
+    choice.after_id = after_id;
     return node_order_has_other (client, choice, job->link, now_ms);
+}
+
+bool dispatch_leaves_unready_link (const dispatch_t *job, const cw_client_t *client,
+                                   uint64_t now_ms)
+{
+    if (!dispatch_is_at_member (job))
+        return s_has_better_node (job, client, 0, now_ms);
+    if (link_state (&client->links[job->link], now_ms) >= NODE_UNRESPONSIVE)
+        return true;
+    return node_order_has_other (client, dispatch_choice (job, 0), job->link, now_ms);
+}
+
+bool dispatch_leaves_ready_link (const dispatch_t *job, const cw_client_t *client, uint64_t now_ms)
+{
+    return s_has_better_node (job, client, job->try.id, now_ms);
 }
 
 void dispatch_hedge (dispatch_t *job, const cw_client_t *client)
 {
-    assert (job->may_hedge && !job->write);
+    assert (job->try.watch == WATCH_HEDGE && !job->request.write);
     job->hedged =
-        (dispatch_hedged_t){.id = job->id,
+        (dispatch_hedged_t){.id = job->try.id,
                             .connection_id = link_connection_id (&client->links[job->link]),
-                            .sent_us = job->sent_us,
-                            .until_ms = job->until_ms,
+                            .sent_us = job->try.sent_us,
+                            .until_ms = job->try.until_ms,
                             .link = job->link,
-                            .at_owner = job->at_owner};
+                            .at_owner = job->try.at_owner};
     job->avoids_owners = true;
     if (job->status == CW_NO_NODE)
         job->status = CW_TIMEOUT;
@@ -347,33 +414,34 @@ void dispatch_hedge (dispatch_t *job, const cw_client_t *client)
 
 void dispatch_unhedge (dispatch_t *job, const cw_client_t *client, uint64_t now_ms)
 {
-    job->id = job->hedged.id;
-    job->sent_us = job->hedged.sent_us;
-    job->began_ms = job->sent_us / 1000;
-    job->until_ms = job->hedged.until_ms;
+    job->try.id = job->hedged.id;
+    job->try.sent_us = job->hedged.sent_us;
+    job->try.began_ms = job->try.sent_us / 1000;
+    job->try.until_ms = job->hedged.until_ms;
     job->link = job->hedged.link;
-    job->at_owner = job->hedged.at_owner;
+    job->try.at_owner = job->hedged.at_owner;
     job->hedged.id = 0;
     s_plan_try (job, client, now_ms);
-    job->may_hedge &= job->asked != 0; /* One pass of hedges is enough. */
-    job->is_probed = false;            /* No probe has had the time to vouch for it. */
+    /* No probe has had the time to vouch for the try, and one pass of hedges is enough. */
+    if (job->try.watch == WATCH_PROBE || job->pass.asked == 0)
+        job->try.watch = WATCH_NONE;
 }
 
 void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *request, bool spread,
                       size_t watched, size_t owners_end, uint64_t now_ms)
 {
     assert (!job->blocking);
-    if (job->at_owner && job->repeats_at_node &&
+    if (job->try.at_owner && job->try.repeats_at_node &&
         direct_routing_open (client, job->link, now_ms) == 0)
         return;
-    size_t first = job->asked || spread ? job->given_link : client->current;
+    size_t first = job->pass.asked || spread ? job->try.given_link : client->current;
     job->members_end = failover_suits (client, request) ? (uint32_t) watched : 0;
-    job->given_link = s_choose_link (job, client, first, now_ms);
-    job->chose_current = job->given_link == client->current;
-    job->link = job->avoids_owners ? job->given_link
-                                   : (uint32_t) owners_choose (client, request, job->given_link,
+    job->try.given_link = s_choose_link (job, client, first, now_ms);
+    job->try.chose_current = job->try.given_link == client->current;
+    job->link = job->avoids_owners ? job->try.given_link
+                                   : (uint32_t) owners_choose (client, request, job->try.given_link,
                                                                owners_end, now_ms);
-    job->at_owner = job->link != job->given_link;
+    job->try.at_owner = job->link != job->try.given_link;
     s_plan_try (job, client, now_ms);
 }
 
@@ -384,7 +452,7 @@ static void s_route_first_try (dispatch_t *job, cw_client_t *client, const call_
     job->blocking = true;
     job->link = s_choose_link (job, client, client->current, now_ms);
     if (call->keyed && client->direct) {
-        job->link = (uint32_t) direct_routing_first (client, call->request.key, job->write,
+        job->link = (uint32_t) direct_routing_first (client, call->request.key, job->request.write,
                                                      job->link, now_ms);
         job->link_count = job->node_count = (uint32_t) client->count;
     }
@@ -398,7 +466,7 @@ void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, u
     job->members_end = failover_suits (client, &call->request) ? (uint32_t) client->count : 0;
     if (!job->blocking)
         s_route_first_try (job, client, call, now_ms);
-    else if (job->tries > 0 && !job->repeats_at_node)
+    else if (job->tries > 0 && !job->try.repeats_at_node)
         job->link = s_choose_link (job, client, job->link + 1, now_ms);
     if (direct_routing_open (client, job->link, now_ms))
         job->link = (uint32_t) (job->tries % client->given);
@@ -406,17 +474,26 @@ void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, u
     s_plan_try (job, client, now_ms);
 }
 
+void dispatch_begin_try (dispatch_t *job, const cw_client_t *client, uint32_t bytes,
+                         uint64_t now_ms)
+{
+    job->try.id = client->id;
+    job->try.began_ms = now_ms;
+    job->try.until_ms = now_ms + job->try_timeout_ms;
+    job->try.bytes = bytes;
+}
+
 /*  Returns true if the try is a plain write that the job may give up for another node. */
 static bool s_expires_early (const dispatch_t *job)
 {
-    return job->plain && !job->for_one_node &&
-           (job->node_count > 1 || job->at_owner || job->members_end > 0);
+    return job->request.plain && !job->for_one_node &&
+           (job->node_count > 1 || job->try.at_owner || job->members_end > 0);
 }
 
 static uint64_t s_upload_ms (const dispatch_t *job, const cw_client_t *client)
 {
-    return job->kind == TRY_LARGE
-               ? try_limits_upload_ms (&job->limits, client->upload_pace, job->queued_bytes)
+    return job->request.kind == TRY_LARGE
+               ? try_limits_upload_ms (&job->try.limits, client->upload_pace, job->try.queued_bytes)
                : 0;
 }
 
@@ -424,13 +501,15 @@ static uint64_t s_upload_ms (const dispatch_t *job, const cw_client_t *client)
  *  life. Returns true if the try has to wait for the answer. */
 static bool s_greet (const dispatch_t *job, cw_client_t *client, link_t *link, request_t *request)
 {
-    bool large_first = job->kind == TRY_LARGE && link->key_answered_on != link_connection_id (link);
-    bool needs_clock =
-        job->write && (client->greets_before_write || large_first || dispatch_restores (request));
-    bool binds_long = s_expires_early (job) && s_upload_ms (job, client) > job->limits.silent_ms;
-    bool is_quiet = link->watch.heard_ms + DISPATCH_HURRIED_MS < job->began_ms;
-    if (binds_long || (job->spill.active && job->spill.needs_greeting && is_quiet))
-        return greeting_await (link, job->began_ms);
+    bool large_first =
+        job->request.kind == TRY_LARGE && link->key_answered_on != link_connection_id (link);
+    bool needs_clock = job->request.write &&
+                       (client->greets_before_write || large_first || dispatch_restores (request));
+    bool is_kept_long =
+        s_expires_early (job) && s_upload_ms (job, client) > job->try.limits.silent_ms;
+    bool is_quiet = link->watch.heard_ms + DISPATCH_HURRIED_MS < job->try.began_ms;
+    if (is_kept_long || (job->pass.spill.mode == SPILL_GREETS && is_quiet))
+        return greeting_await (link, job->try.began_ms);
     if (data_value_bytes (request) >= DATA_SAFE_BYTES)
         return greeting_await (link, 0);
     bool waits = greeting_precedes (link, request, needs_clock);
@@ -468,23 +547,24 @@ static void s_limit_try (dispatch_t *job, const cw_client_t *client, request_t *
                          uint64_t now_ms, uint64_t deadline_ms)
 {
     const link_t *link = &client->links[job->link];
-    uint64_t resend_ms = job->limits.silent_ms;
-    job->until_ms = MIN (now_ms + job->try_timeout_ms, deadline_ms);
-    job->kept_until_ms = 0;
-    s_give_limits (request, job->write, link, now_ms, job->until_ms);
-    if (!job->plain || job->for_one_node)
+    uint64_t resend_ms = job->try.limits.silent_ms;
+    job->try.until_ms = MIN (now_ms + job->try_timeout_ms, deadline_ms);
+    job->try.kept_until_ms = 0;
+    s_give_limits (request, job->request.write, link, now_ms, job->try.until_ms);
+    if (!job->request.plain || job->for_one_node)
         return;
     uint32_t mean_ms = s_mean_ms (job, client);
-    if (job->kind == TRY_PLAIN && job->until_ms == deadline_ms &&
+    if (job->request.kind == TRY_PLAIN && job->try.until_ms == deadline_ms &&
         deadline_ms > now_ms + 2 * resend_ms && mean_ms <= resend_ms)
-        job->until_ms -= resend_ms;
+        job->try.until_ms -= resend_ms;
     uint64_t arrival_ms =
         now_ms + try_limits_of (job->try_timeout_ms, TRY_PLAIN, 0, mean_ms).hedge_ms;
     arrival_ms += s_upload_ms (job, client);
-    job->kept_until_ms = s_expires_early (job) ? MIN (arrival_ms, job->until_ms) : job->until_ms;
+    job->try.kept_until_ms =
+        s_expires_early (job) ? MIN (arrival_ms, job->try.until_ms) : job->try.until_ms;
     /* A `replace` has a lease, which is shorter still. The node computes it from `until`. */
     if (HAS (request, request, until) && !request->replace)
-        request->until = MIN (request->until, link_clock (link, job->kept_until_ms));
+        request->until = MIN (request->until, link_clock (link, job->try.kept_until_ms));
 }
 
 bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request,
@@ -492,7 +572,7 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request,
 {
     link_t *link = &client->links[job->link];
     bool large = data_value_bytes (request) >= DATA_SAFE_BYTES;
-    job->queued_bytes = ahead_bytes + job->written_bytes;
+    job->try.queued_bytes = ahead_bytes + job->request.written_bytes;
     if (s_greet (job, client, link, request))
         return false;
     uint8_t id[LINK_ID_BYTES];
@@ -577,16 +657,17 @@ cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
     if (!job->sent && !job->skips_cluster_check &&
         (job->status == CW_NO_NODE || job->status == CW_TIMEOUT) && !doubt)
         directory_explain (client->directory, message);
-    if (job->prefers_first_owner && job->status == CW_CHANGED)
-        owners_note_rival (client, routing_table_digest (job->key), job->began_ms);
+    if (job->request.prefers_first_owner && job->status == CW_CHANGED)
+        owners_note_rival (client, routing_table_digest (job->request.key), job->try.began_ms);
     /* No code runs between two blocking calls, so a due `status` or `ring` is sent now. */
     if (job->blocking && served && !job->skips_cluster_check) {
         cluster_check_greet (client, link);
-        failover_learn (client, link, job->began_ms);
+        failover_learn (client, link, job->try.began_ms);
     }
     if (job->blocking && client->direct) {
         if (served)
-            direct_routing_served (client, job->link, job->write, link->answered_us - job->sent_us);
+            direct_routing_served (client, job->link, job->request.write,
+                                   link->answered_us - job->try.sent_us);
         direct_routing_ask (client, job->link, served ? link->answered_us / 1000 : clock_now_ms ());
     }
     bytes_clear (&job->counter.ticket);

@@ -31,6 +31,84 @@ typedef enum {
     PACE_YIELDS, /* It waits behind them before its time begins. Delay shrinks the window too. */
 } dispatch_pace_t;
 
+/*  The table in dispatch.c says what holds in each state. */
+typedef enum {
+    DISPATCH_NEW,
+    DISPATCH_WAITING,
+    DISPATCH_READY,
+    DISPATCH_HELD,
+    DISPATCH_FLYING,
+    DISPATCH_PAUSED,
+    DISPATCH_ENDED,
+} dispatch_state_t;
+
+#define DISPATCH_LEFT_MS 100u /* A retry with less time would only turn a refusal into `unknown`. */
+#define DISPATCH_HURRIED_MS 25u /* the wait for a member, if the caller can do without it */
+
+/*  The request that the job sends now: an increment may fetch its ticket first. dispatch_prepare
+ *  sets all members. */
+typedef struct {
+    bytes_t key; /* borrowed */
+    try_kind_t kind;
+    unsigned class;         /* for outlier.h */
+    uint32_t quorum;        /* its own r or w; else 0 */
+    uint32_t written_bytes; /* of its value, or its changes */
+    bool write;
+    bool plain;               /* It is a write of any size that has no tag and no ticket. */
+    bool strict;              /* Only owners count for its quorum. */
+    bool is_turn_step;        /* It is about the lease on a key, and needs no disk. */
+    bool prefers_first_owner; /* as owners_prefers_first says */
+} dispatch_request_t;
+
+typedef enum {
+    SPILL_NONE,      /* The job is with its given nodes. */
+    SPILL_GREETS,    /* A member gets the try if it was heard just now, or answers a greeting. */
+    SPILL_STANDS_IN, /* All given nodes stop or start, so any member gets the try. */
+} dispatch_spill_mode_t;
+
+/*  The tries at learned members, after the given nodes have refused a job (retry.h). */
+typedef struct {
+    dispatch_spill_mode_t mode;
+    bool is_allowed;   /* by the last refusal */
+    uint32_t count;    /* of the members that have failed */
+    uint64_t until_ms; /* the end of the wait for a member; 0: none has begun */
+} dispatch_spill_t;
+
+/*  One try at each given node (retry.h). dispatch_begin_pass zeroes it. */
+typedef struct {
+    uint64_t asked; /* has the node_order_bit of each node that has failed */
+    dispatch_spill_t spill;
+} dispatch_pass_t;
+
+/*  What the client does about a try whose reply is late. */
+typedef enum {
+    WATCH_NONE,  /* It waits. */
+    WATCH_HEDGE, /* It sends the read to a second node too. */
+    WATCH_PROBE, /* It finds out whether the node still reaches its peers (try_queue.h). */
+} dispatch_watch_t;
+
+/*  The current try, or the last one. Its link is the job's `link`. */
+typedef struct {
+    /* Set when the last try fails: */
+    bool repeats_at_node; /* It goes to the same node, which knows the write's put_id. */
+    /* Set by dispatch_choose or dispatch_route: */
+    uint32_t given_link; /* chosen by node_order.h; the try may go to an owner instead */
+    bool chose_current;  /* `given_link` was the client's current link. */
+    bool at_owner;       /* owners.h has chosen the link. */
+    bool has_others;     /* The job has other nodes than this try's. */
+    dispatch_watch_t watch;
+    try_limits_t limits;
+    /* Set by dispatch_begin_try, and when the try is sent: */
+    uint64_t id;       /* Until the try is sent, it is the client's latest. */
+    uint64_t began_ms; /* when it was sent, or began to wait for its connection */
+    uint64_t until_ms; /* when it times out */
+    uint32_t bytes;    /* of the request, its expected reply, and the write after it */
+    /* Set when the try is sent: */
+    uint64_t sent_us;
+    uint64_t kept_until_ms; /* The node may begin the write until then, so the try is not left. */
+    uint64_t queued_bytes;  /* of a large try, as in try_limits.h */
+} dispatch_try_t;
+
 /*  The earlier try of a hedged read. */
 typedef struct {
     uint64_t id; /* 0: none is awaited */
@@ -39,18 +117,6 @@ typedef struct {
     uint32_t link;
     bool at_owner;
 } dispatch_hedged_t;
-
-#define DISPATCH_LEFT_MS 100u /* A retry with less time would only turn a refusal into `unknown`. */
-#define DISPATCH_HURRIED_MS 25u /* the wait for a member, if the caller can do without it */
-
-/*  The tries at learned members, after the given nodes have refused a job. */
-typedef struct {
-    bool is_allowed;     /* by the last refusal */
-    bool active;         /* The next try is one of them. */
-    bool needs_greeting; /* The member must have been heard just now, or answer a greeting. */
-    uint32_t count;      /* that were made */
-    uint64_t until_ms;   /* the end of the wait for a member; 0: none has begun */
-} dispatch_spill_t;
 
 /*  A request from dispatcher_start until dispatcher_next returns it. Embed it in your struct. */
 typedef struct dispatch {
@@ -68,77 +134,68 @@ typedef struct dispatch {
     /* This get only prepares a write, so it need not succeed. Once a refusal has told its
      * `absence`, it asks no node that has failed lately. A `replace` sets this by itself. */
     bool before_write;
-    bool may_merge; /* After `unavailable`, a gateway has a merging try, which nothing may delay. */
+    bool may_merge; /* After `unavailable`, its caller goes on without a majority, and soon. */
     uint32_t coming_bytes; /* of the write after this get; set by a `replace` */
-    /* dispatch_begin zeroes the rest: */
-    absence_t absence; /* the strongest that a refusal has told */
-    bool got_absence;  /* The last reply has an absence, so its node has not failed. */
+
+    /* dispatch_begin zeroes the rest. */
+    dispatch_state_t state;
     TAILQ_ENTRY (dispatch) queue, hedges;
-    struct queue *place; /* the queue that it is in, while it is hedged */
+    dispatch_request_t request;
+    dispatch_pass_t pass;
+    dispatch_try_t try;
     dispatch_hedged_t hedged;
+
+    /* The limits of the whole job: */
     uint64_t deadline_ms;
-    uint32_t link_count, node_count; /* as in node_choice_t */
-    uint32_t members_end;    /* as in node_choice_t; 0: no learned member may serve the job */
-    uint32_t try_timeout_ms; /* the most for one try: the time-out, or in a bulk job the client's */
-    try_kind_t kind;
-    try_limits_t limits;
-    unsigned class;      /* for outlier.h */
-    uint32_t quorum;     /* the request's own r or w; else 0 */
-    uint32_t given_link; /* chosen by node_order.h; the try may go to an owner instead */
-    uint32_t tries;      /* Only dispatch_route counts them, so only in a blocking call. */
-    uint64_t sent_us;
-    uint64_t id;            /* of the current try; until that is sent, the client's latest */
-    uint64_t began_ms;      /* when it was sent, or began to wait for its connection */
-    uint64_t until_ms;      /* when the try times out, or the job's pause ends */
-    uint64_t kept_until_ms; /* The try is not given up before this time. */
-    uint64_t asked;         /* a bit for each node that has failed in this pass */
-    dispatch_spill_t spill;
-    char *message;   /* of the last refusal; owned */
-    reason_t reason; /* of the last refusal */
+    uint64_t resume_ms;              /* the end of its pause; 0: with any other paused job */
+    uint32_t try_timeout_ms;         /* the job's time-out, or in a bulk job the client's */
+    uint32_t link_count, node_count; /* the links that a pass asks, as in node_choice_t */
+    uint32_t members_end;            /* as in node_choice_t; 0: no learned member may serve */
+    bool persists;                   /* as in dispatcher_options_t */
+    bool blocking;                   /* It is a blocking call, and dispatch_route has seen it. */
+    bool skips_cluster_check;        /* It is about its node, whichever cluster that is in. */
+    bool avoids_owners;              /* A try has failed, so later ones go to the given nodes. */
+
+    /* The caller's write: */
     counter_t counter;
-    uint64_t put_digest;      /* of the request's put_id; 0: it has none */
-    uint32_t bytes;           /* of the request, its expected reply, and the write after it */
-    uint32_t written_bytes;   /* of the request's value, or its changes */
-    uint64_t queued_bytes;    /* of a large try, as in try_limits.h */
-    uint32_t refusals;        /* that came at once */
-    uint32_t slow_refusals;   /* that took most of a try */
-    cw_status_t status;       /* of the last reply; CW_NO_NODE: no node was reached */
-    bool persists;            /* as in dispatcher_options_t */
-    bool skips_cluster_check; /* It is about that node, whichever cluster the node is in. */
-    bool chose_current;       /* `given_link` was the client's current link when the try began. */
-    bool avoids_owners;       /* A try has failed, so later tries go to the given nodes. */
-    bytes_t key;              /* borrowed from the request */
-    bool
-        prefers_first_owner; /* It is a gateway's decided request or turn (owners_prefers_first). */
-    bool is_turn_step;       /* The request is a step of a turn, which needs no disk. */
+    uint64_t put_digest; /* of its put_id; 0: it has none */
+    bool conditional;    /* It has a put_id and a tag. */
+    bool in_doubt;       /* A try has an unknown outcome. */
+
+    /* The tries so far: */
+    uint32_t tries;         /* of the present request; only a blocking call counts them */
+    bool sent;              /* A try of the present request has left this process. */
+    bool answered;          /* A node has answered since the job's time began, or was extended. */
+    uint32_t refusals;      /* that came at once */
+    uint32_t slow_refusals; /* that took most of a try */
+
+    /* The outcome so far: */
+    cw_status_t status; /* of the last reply; CW_NO_NODE: no node was reached */
+    char *message;      /* of the last refusal; owned; NULL: none has come */
+    reason_t reason;    /* of the last refusal */
+    absence_t absence;  /* the strongest that a refusal has told */
+    bool got_absence;   /* The last reply has an absence, so its node has not failed. */
     /* The job has failed for lack of time, and not of a majority. Either the last refusal has said
      * so, or none has come although most nodes answer pings. `overloaded` changes nothing here. */
     bool lacked_time;
-    bool stalled;     /* The job has failed at its deadline, and its nodes may be alive. */
-    bool answered;    /* A node has answered a try since the job's time began, or was extended. */
-    bool has_others;  /* The job has other nodes than this try's. */
-    bool may_hedge;   /* The try is a read, and a node is left to ask. */
-    bool is_probed;   /* It is any other try with a key, and a node is left to ask. */
-    bool at_owner;    /* owners.h has chosen the try's link. */
-    bool blocking;    /* It is the job of a blocking call, and dispatch_route has seen it. */
-    bool strict;      /* Only owners count for the request. */
-    bool write;       /* The present request is a write. */
-    bool plain;       /* It is a write of any size that has no tag and no ticket. */
-    bool conditional; /* It has a put_id and a tag. */
-    bool sent;        /* A try of the present request has left this process. */
-    bool in_doubt;    /* a try of this write has an unknown outcome */
-    bool repeats_at_node; /* this try goes to the node of the last one, which knows the put_id */
+    bool stalled; /* The job has failed at its deadline, and its nodes may be alive. */
 } dispatch_t;
 
 /*  Begins the job's first request, or the next one of a replace. `nodes` is the number of distinct
  *  nodes behind the given links. */
 void dispatch_begin (dispatch_t *job, cw_client_t *client, size_t nodes, bool persists,
                      uint64_t now_ms);
+/*  Changes the job's state, and asserts that this transition exists. */
+void dispatch_enter (dispatch_t *job, dispatch_state_t state);
+/*  Lets the job ask all nodes anew. */
+void dispatch_begin_pass (dispatch_t *job);
 /*  If the caller has withdrawn the job, ends its time and returns true. */
 bool dispatch_withdraws (dispatch_t *job);
-/*  Takes a job whose tries have ended, and sets `stalled`. Returns true if the caller extends its
- *  time. It then asks all nodes anew. */
-bool dispatch_extends (dispatch_t *job, const cw_client_t *client, uint64_t now_ms);
+/*  Sets `stalled` in a job that has ended without a final status. */
+void dispatch_note_stall (dispatch_t *job, const cw_client_t *client, uint64_t now_ms);
+/*  Asks the caller for more time, if the job is a write in doubt. Returns true if it has got some,
+ *  and begins a new pass. */
+bool dispatch_extend (dispatch_t *job, uint64_t now_ms);
 /*  Turns the caller's request into the one that the job has to send now. */
 request_t *dispatch_prepare (dispatch_t *job, cw_client_t *client, data_request_t *prepared);
 
@@ -152,13 +209,16 @@ void dispatch_refuse (dispatch_t *job, cw_status_t status, reason_t reason, cons
 bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t status,
                           const write_reply_t *head, bytes_t reply, const char *message);
 
+/*  Returns true if the try is at a learned member, in place of a given node. */
+bool dispatch_is_at_member (const dispatch_t *job);
 /*  Returns the job's candidates for node_order.h, which begins at the link `first`. */
 node_choice_t dispatch_choice (const dispatch_t *job, size_t first);
-/*  Returns true if the job gives its try up for another node, because this one does not respond.
- *  `waits` says that the try's connection cannot carry it yet. Otherwise the other node must have
- *  answered a later request. So if all replies are late, the try takes its own. */
-bool dispatch_leaves (const dispatch_t *job, const cw_client_t *client, bool waits,
-                      uint64_t now_ms);
+/*  Returns true if the job gives up a try whose link cannot carry it yet. */
+bool dispatch_leaves_unready_link (const dispatch_t *job, const cw_client_t *client,
+                                   uint64_t now_ms);
+/*  Returns true if the job gives its try up, because the node does not respond and another one has
+ *  answered a later request. So if all replies are late, the try waits for its own. */
+bool dispatch_leaves_ready_link (const dispatch_t *job, const cw_client_t *client, uint64_t now_ms);
 /*  Puts the current try aside in `hedged`, so that the job can begin another one. */
 void dispatch_hedge (dispatch_t *job, const cw_client_t *client);
 /*  Makes `hedged` the current try again. */
@@ -172,6 +232,9 @@ void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *req
 /*  Sets the link of a blocking call's next try, which may go to a home of its key. */
 void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, uint64_t now_ms);
 
+/*  Begins the try at the chosen link. It takes `bytes` of the dispatcher's window. */
+void dispatch_begin_try (dispatch_t *job, const cw_client_t *client, uint32_t bytes,
+                         uint64_t now_ms);
 /*  Encodes a try, and sets its times. Returns false if its link has to greet the node first.
  *  If the node would not take the request, the job is refused and the buffer is left empty.
  *  `ahead_bytes` are those of try_queue_bytes_ahead. */

@@ -1,6 +1,6 @@
-/*  dispatcher.c - see dispatcher.h. A pending job is in exactly one queue:
+/*  dispatcher.c - see dispatcher.h. A pending job is in the queue of its state:
  *
- *              waiting ──▶ ready ──▶ held ──▶ flying ──▶ ended
+ *    waiting ──▶ ready ──▶ held ──▶ flying ──▶ ended
  *                ▲   ▲       │        │
  *                │   └───────┴────────┤ a try has failed
  *                └───── paused ◀──────┘ and so has each node
@@ -101,11 +101,29 @@ static bool s_is_barred (const dispatcher_t *self, const link_t *link)
            (self->client->expected && cluster_check_rejects (self->client, link));
 }
 
-static void s_move (queue_t *from, queue_t *to, dispatch_t *job)
+static queue_t *s_queue (dispatcher_t *self, const dispatch_t *job)
 {
-    TAILQ_REMOVE (from, job, queue);
+    switch (job->state) {
+    case DISPATCH_WAITING: return &self->waiting;
+    case DISPATCH_READY: return &self->ready;
+    case DISPATCH_HELD: return &s_try_queue (self, job)->held;
+    case DISPATCH_FLYING: return &s_try_queue (self, job)->flying;
+    case DISPATCH_PAUSED: return &self->paused;
+    case DISPATCH_ENDED: return &self->ended;
+    case DISPATCH_NEW: break;
+    }
+    return NULL;
+}
+
+/*  Changes the job's state, and puts the job at the end of that queue. */
+static void s_move (dispatcher_t *self, dispatch_t *job, dispatch_state_t state)
+{
+    queue_t *from = s_queue (self, job);
+    if (from)
+        TAILQ_REMOVE (from, job, queue);
+    dispatch_enter (job, state);
+    queue_t *to = s_queue (self, job);
     TAILQ_INSERT_TAIL (to, job, queue);
-    job->place = to;
 }
 
 static uint64_t s_deadline (const dispatcher_t *self, const dispatch_t *job)
@@ -113,13 +131,22 @@ static uint64_t s_deadline (const dispatcher_t *self, const dispatch_t *job)
     return self->stopped ? 0 : MAX (job->deadline_ms, self->batch_ms);
 }
 
-static uint64_t s_expiry (const dispatcher_t *self, const dispatch_t *job, bool flying)
+static uint64_t s_held_expiry_ms (const dispatcher_t *self, const dispatch_t *job)
 {
     if (self->stopped)
-        return flying && job->write ? job->until_ms : 0;
-    return MIN (
-        try_queue_expiry_ms (s_try_queue (self, job), job, self->client, flying, self->woke_ms),
-        s_deadline (self, job));
+        return 0;
+    uint64_t expiry_ms =
+        try_queue_held_expiry_ms (s_try_queue (self, job), job, self->client, self->woke_ms);
+    return MIN (expiry_ms, s_deadline (self, job));
+}
+
+static uint64_t s_flying_expiry_ms (const dispatcher_t *self, const dispatch_t *job)
+{
+    if (self->stopped)
+        return job->request.write ? job->try.until_ms : 0;
+    uint64_t expiry_ms =
+        try_queue_flying_expiry_ms (s_try_queue (self, job), job, self->client, self->woke_ms);
+    return MIN (expiry_ms, s_deadline (self, job));
 }
 
 static void s_note_progress (dispatcher_t *self, uint64_t now_ms)
@@ -128,29 +155,29 @@ static void s_note_progress (dispatcher_t *self, uint64_t now_ms)
         self->batch_ms = now_ms + (uint64_t) self->client->timeout_ms;
 }
 
-/*  Ends a job's try, and moves the job from its link's queue to another. */
-static void s_end_try (dispatcher_t *self, queue_t *from, queue_t *to, dispatch_t *job)
+/*  Ends a held or flying try, and moves its job to the state `next`. */
+static void s_end_try (dispatcher_t *self, dispatch_t *job, dispatch_state_t next)
 {
+    assert (job->state == DISPATCH_HELD || job->state == DISPATCH_FLYING);
     try_queue_t *tries = s_try_queue (self, job);
-    tries->flying_count -= from == &tries->flying;
+    if (job->state == DISPATCH_FLYING)
+        tries->flying_count--;
     link_t *link = &self->client->links[job->link];
-    bool may_land = job->plain && job->in_doubt && link_clock (link, 1) == 0; /* no `until` */
+    bool may_land =
+        job->request.plain && job->in_doubt && link_clock (link, 1) == 0; /* no `until` */
     if (tries->flying_count == 0 && !may_land)
         link->watch.pinned_until_ms = 0;
     self->tries--;
-    self->bytes -= job->bytes;
-    s_move (from, to, job);
+    self->bytes -= job->try.bytes;
+    s_move (self, job, next);
 }
 
-/*  Returns the queue in which the job waits for `step`, and schedules the end of a pause. */
-static queue_t *s_queue (dispatcher_t *self, dispatch_t *job, retry_step_t step, uint64_t now_ms)
+/*  Schedules the end of the pause that the job is about to begin. */
+static void s_plan_pause (dispatcher_t *self, dispatch_t *job, uint64_t now_ms)
 {
-    if (step != RETRY_AFTER_PAUSE)
-        return step == RETRY_NEVER ? &self->ended : &self->ready;
     uint64_t pause_ms = MAX (self->pause_ms, retry_rest_ms (job, self->client, now_ms));
     self->resume_ms = MIN (self->resume_ms, MIN (now_ms + pause_ms, s_deadline (self, job)));
-    job->until_ms = 0; /* The job resumes as soon as any paused job does. */
-    return &self->paused;
+    job->resume_ms = 0;
 }
 
 /* ---- the window ---- */
@@ -168,7 +195,7 @@ static dispatch_t *s_first_ready (dispatcher_t *self)
     dispatch_t *job = TAILQ_FIRST (&self->waiting);
     if (job && TAILQ_EMPTY (&self->ready) && (self->stopped || s_has_room (self, job))) {
         job->deadline_ms = clock_now_ms () + job->timeout_ms;
-        s_move (&self->waiting, &self->ready, job);
+        s_move (self, job, DISPATCH_READY);
     }
     return TAILQ_FIRST (&self->ready);
 }
@@ -179,15 +206,15 @@ static void s_adapt_window (dispatcher_t *self, const dispatch_t *job, cw_status
 {
     if (job->pace < PACE_BEGUN)
         return;
-    uint32_t usual_ms = job->limits.silent_ms + job->limits.upload_ms;
-    const window_sample_t sample = {.began_ms = job->began_ms,
-                                    .ended_ms = MAX (now_ms, job->began_ms),
-                                    .limit_ms = job->prefers_first_owner
+    uint32_t usual_ms = job->try.limits.silent_ms + job->try.limits.upload_ms;
+    const window_sample_t sample = {.began_ms = job->try.began_ms,
+                                    .ended_ms = MAX (now_ms, job->try.began_ms),
+                                    .limit_ms = job->request.prefers_first_owner
                                                     ? job->try_timeout_ms
                                                     : MIN (usual_ms, job->try_timeout_ms / 2),
                                     .flying = window_places (self->tries, self->bytes),
-                                    .bytes = job->bytes,
-                                    .write = job->write};
+                                    .bytes = job->try.bytes,
+                                    .write = job->request.write};
     if (status == CW_OVERLOADED || status == CW_NO_NODE)
         window_take (&self->window, WINDOW_REFUSAL, &sample);
     else if (status == CW_TIMEOUT || status == CW_UNKNOWN)
@@ -195,13 +222,22 @@ static void s_adapt_window (dispatcher_t *self, const dispatch_t *job, cw_status
     else if ((status != CW_OK && status != CW_NOT_FOUND) ||
              window_places (1, job->coming_bytes) > 1)
         return; /* A read says nothing of the room for the large write after it. */
-    else if (job->pace == PACE_YIELDS && job->key.size > 0) /* A listing is slow by itself. */
+    else if (job->pace == PACE_YIELDS &&
+             job->request.key.size > 0) /* A listing is slow by itself. */
         window_take (&self->window, WINDOW_DELAY, &sample);
     else
         window_take (&self->window, WINDOW_SUCCESS, &sample);
 }
 
 /* ---- hedges ---- */
+
+/*  Makes a late read ready for a second try. The reply to its first one still counts. */
+static void s_hedge (dispatcher_t *self, dispatch_t *job)
+{
+    dispatch_hedge (job, self->client);
+    TAILQ_INSERT_TAIL (&self->hedges, job, hedges);
+    s_end_try (self, job, DISPATCH_READY);
+}
 
 /*  Stops waiting for the earlier try of a hedged read, if there is one. */
 static void s_drop_hedged (dispatcher_t *self, dispatch_t *job)
@@ -214,24 +250,25 @@ static void s_drop_hedged (dispatcher_t *self, dispatch_t *job)
 /*  Gives up the later try of a hedged read, and lets the earlier one fly again. */
 static void s_unhedge (dispatcher_t *self, dispatch_t *job)
 {
-    if (job->place != &self->ready)
-        s_end_try (self, job->place, &self->ready, job);
+    if (job->state != DISPATCH_READY)
+        s_end_try (self, job, DISPATCH_READY);
     TAILQ_REMOVE (&self->ready, job, queue);
     TAILQ_REMOVE (&self->hedges, job, hedges);
     dispatch_unhedge (job, self->client, self->woke_ms);
+    dispatch_enter (job, DISPATCH_FLYING);
     try_queue_t *tries = s_try_queue (self, job);
     if (self->blocking) {
         self->links = &self->client->links[job->link];
         tries->connection_id = job->hedged.connection_id;
     }
-    dispatch_t *later = try_queue_find (tries, job->id);
+    dispatch_t *later = try_queue_find (tries, job->try.id);
     if (later)
         TAILQ_INSERT_BEFORE (later, job, queue);
     else
         TAILQ_INSERT_TAIL (&tries->flying, job, queue);
     tries->flying_count++;
     self->tries++;
-    self->bytes += job->bytes;
+    self->bytes += job->try.bytes;
     self->expiry_ms = 0;
 }
 
@@ -250,8 +287,7 @@ static dispatch_t *s_take_hedged (dispatcher_t *self, const link_t *link, const 
 }
 
 /*  Ends a failed try. The job takes `step`, unless it has an earlier try to wait for. */
-static void s_fail_try (dispatcher_t *self, queue_t *from, dispatch_t *job, retry_step_t step,
-                        uint64_t now_ms)
+static void s_fail_try (dispatcher_t *self, dispatch_t *job, retry_step_t step, uint64_t now_ms)
 {
     if (job->hedged.id != 0 && job->absence.level == ABSENCE_UNSAID &&
         job->hedged.connection_id == link_connection_id (&self->client->links[job->hedged.link])) {
@@ -259,7 +295,14 @@ static void s_fail_try (dispatcher_t *self, queue_t *from, dispatch_t *job, retr
         return;
     }
     s_drop_hedged (self, job);
-    s_end_try (self, from, s_queue (self, job, step, now_ms), job);
+    switch (step) {
+    case RETRY_NOW: s_end_try (self, job, DISPATCH_READY); break;
+    case RETRY_NEVER: s_end_try (self, job, DISPATCH_ENDED); break;
+    case RETRY_AFTER_PAUSE:
+        s_plan_pause (self, job, now_ms);
+        s_end_try (self, job, DISPATCH_PAUSED);
+        break;
+    }
 }
 
 /* ---- sending ---- */
@@ -282,9 +325,9 @@ static uint64_t s_pin_ms (const dispatcher_t *self, const dispatch_t *job, const
     bool only_asks = bytes_equal (request->op, bytes_text ("ping")) ||
                      bytes_equal (request->op, bytes_text ("status"));
     bool is_for_node = !self->client->service && !failover_is_for_any_member (request);
-    if ((is_for_node && !only_asks) || (job->plain && !HAS (request, request, until)))
+    if ((is_for_node && !only_asks) || (job->request.plain && !HAS (request, request, until)))
         return s_deadline (self, job);
-    return MAX (job->kept_until_ms, now_ms + job->queued_bytes / SLOW_BYTES_A_MS);
+    return MAX (job->try.kept_until_ms, now_ms + job->try.queued_bytes / SLOW_BYTES_A_MS);
 }
 
 /*  Sends the first held try of a link, whose request is given. Returns whether it has left the
@@ -302,7 +345,7 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
                           s_deadline (self, job), &self->buffer))
         return false;
     if (self->buffer.size == 0) {
-        s_end_try (self, &tries->held, &self->ended, job);
+        s_end_try (self, job, DISPATCH_ENDED);
         return true;
     }
     if (link_submit (link, buffer_view (&self->buffer)))
@@ -312,15 +355,15 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
         MAX (link->watch.pinned_until_ms, s_pin_ms (self, job, request, now_ms));
     self->client->traffic.resends += job->sent;
     job->sent = true;
-    job->sent_us = now_us;
-    job->id = self->client->id;
-    job->began_ms = now_ms;
-    self->expiry_ms = MIN (self->expiry_ms, s_expiry (self, job, true));
+    job->try.sent_us = now_us;
+    job->try.id = self->client->id;
+    job->try.began_ms = now_ms;
+    self->expiry_ms = MIN (self->expiry_ms, s_flying_expiry_ms (self, job));
     uint64_t ping_ms =
-        now_ms + MIN (job->limits.silent_ms, TRY_SILENT_MS) / HEALTH_CHECK_PING_SHARE;
+        now_ms + MIN (job->try.limits.silent_ms, TRY_SILENT_MS) / HEALTH_CHECK_PING_SHARE;
     self->expiry_ms = MIN (self->expiry_ms, ping_ms); /* No ping or probe is due earlier. */
     tries->flying_count++;
-    s_move (&tries->held, &tries->flying, job);
+    s_move (self, job, DISPATCH_FLYING);
     return true;
 }
 
@@ -343,10 +386,11 @@ static void s_dispatch (dispatcher_t *self)
     while ((job = s_first_ready (self))) {
         uint64_t now_us = clock_now_us (), now_ms = now_us / 1000;
         bool failed = self->blocking ? job->message != NULL : job->status != CW_NO_NODE;
-        uint64_t left_ms =
-            failed && job->hedged.id == 0 ? MIN (DISPATCH_LEFT_MS, job->limits.silent_ms / 2) : 0;
+        uint64_t left_ms = failed && job->hedged.id == 0
+                               ? MIN (DISPATCH_LEFT_MS, job->try.limits.silent_ms / 2)
+                               : 0;
         if (dispatch_withdraws (job) || now_ms + left_ms >= s_deadline (self, job)) {
-            s_move (&self->ready, &self->ended, job);
+            s_move (self, job, DISPATCH_ENDED);
             continue;
         }
         if (!s_has_room (self, job))
@@ -366,17 +410,14 @@ static void s_dispatch (dispatcher_t *self)
             job->tries = 0;
             continue;
         }
-        job->bytes =
-            (uint32_t) (data_value_bytes (request) + request->context.size + job->coming_bytes +
-                        (job->write || job->counter.needed ? 0 : self->answer_bytes));
-        job->id = self->client->id;
-        job->began_ms = now_ms;
-        job->until_ms = now_ms + job->try_timeout_ms;
+        uint64_t reply_bytes = job->request.write || job->counter.needed ? 0 : self->answer_bytes;
+        uint64_t bytes =
+            data_value_bytes (request) + request->context.size + job->coming_bytes + reply_bytes;
+        dispatch_begin_try (job, self->client, (uint32_t) bytes, now_ms);
         self->tries++;
-        self->bytes += job->bytes;
-        queue_t *held = &s_try_queue (self, job)->held;
-        s_move (&self->ready, held, job);
-        if (job != TAILQ_FIRST (held) || !s_send (self, job, request, now_us))
+        self->bytes += job->try.bytes;
+        s_move (self, job, DISPATCH_HELD);
+        if (job != TAILQ_FIRST (s_queue (self, job)) || !s_send (self, job, request, now_us))
             self->look_ms = 0;
     }
 }
@@ -388,7 +429,7 @@ void dispatcher_start (dispatcher_t *self, dispatch_t *job)
     s_note_progress (self, now_ms);
     self->pending++;
     job->pace = self->options.batch ? PACE_BEGUN : job->pace;
-    TAILQ_INSERT_TAIL (job->pace == PACE_YIELDS ? &self->waiting : &self->ready, job, queue);
+    s_move (self, job, job->pace == PACE_YIELDS ? DISPATCH_WAITING : DISPATCH_READY);
     s_dispatch (self);
 }
 
@@ -403,7 +444,7 @@ static void s_go_on (dispatcher_t *self, dispatch_t *job)
     job->tries = 0;
     if (job->status == CW_NO_NODE)
         job->status = CW_TIMEOUT;
-    s_end_try (self, &s_try_queue (self, job)->flying, &self->ready, job);
+    s_end_try (self, job, DISPATCH_READY);
     TAILQ_REMOVE (&self->ready, job, queue);
     TAILQ_INSERT_HEAD (&self->ready, job, queue);
 }
@@ -419,7 +460,7 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     try_queue_take_reply (tries, link, job, head, now_ms);
     node_health_observe (&link->health, SEEN_LIFE, now_ms);
     if (head->clock > 0)
-        link_set_clock (link, head->clock, job->began_ms, now_ms);
+        link_set_clock (link, head->clock, job->try.began_ms, now_ms);
     if (!self->blocking) /* In a blocking call, `prepared` still holds the request. */
         s_prepare (self, job);
     cw_status_t status = call_read (&self->prepared->call, head, reply, self->message);
@@ -435,17 +476,16 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
             owners_learn (self->client, job->link, now_ms);
             owners_choose_usual (self->client, now_ms);
         }
-        if (!job->write)
+        if (!job->request.write)
             self->answer_bytes = (3 * self->answer_bytes + reply.size) / 4;
         self->pause_ms = PAUSE_MS;
     }
     if (ends || self->prepared->call.is_void) {
         s_note_progress (self, now_ms);
-        s_end_try (self, &tries->flying, &self->ended, job);
+        s_end_try (self, job, DISPATCH_ENDED);
     } else
-        s_fail_try (self, &tries->flying, job, retry_after_refusal (job, self->client, now_ms),
-                    now_ms);
-    return job->place == &self->ended;
+        s_fail_try (self, job, retry_after_refusal (job, self->client, now_ms), now_ms);
+    return job->state == DISPATCH_ENDED;
 }
 
 /*  Reads one message of a link. If that ends a job, `outcome` gets the reply. */
@@ -470,12 +510,12 @@ static void s_receive (dispatcher_t *self, size_t index, dispatch_outcome_t *out
     health_check_take_message (self->client, link, self->woke_ms);
     uint64_t id = link_read_id (head.id);
     dispatch_t *job = try_queue_find (&self->try_queues[index], id);
-    if (!job || job->id != id)
+    if (!job || job->try.id != id)
         job = s_take_hedged (self, link, &head);
     if (job && s_answered (self, job, &head, reply))
         *outcome = (dispatch_outcome_t){.reply = reply, .context = head.context};
     else if (!job) {
-        try_queue_take_reply (&self->try_queues[index], link, NULL, &head, self->woke_ms);
+        try_queue_take_other_reply (&self->try_queues[index], link, &head, self->woke_ms);
         discovery_take (self->client, link, reply);
     }
     codec_clear (&write_reply_schema, &head);
@@ -483,31 +523,64 @@ static void s_receive (dispatcher_t *self, size_t index, dispatch_outcome_t *out
 
 /* ---- time-outs and connections ---- */
 
-/*  Hedges or gives up the due tries in one of a link's queues. With `lost`, it gives up all. */
-static void s_expire (dispatcher_t *self, try_queue_t *tries, queue_t *queue, bool lost)
+/*  Gives up all held tries of a link that may not carry them. */
+static void s_fail_held (dispatcher_t *self, try_queue_t *tries)
 {
-    bool flying = queue == &tries->flying;
-    for (dispatch_t *job = TAILQ_FIRST (queue), *after; job; job = after) {
+    uint64_t now_ms = self->woke_ms;
+    for (dispatch_t *job = TAILQ_FIRST (&tries->held), *after; job; job = after) {
         after = TAILQ_NEXT (job, queue);
-        uint64_t expiry_ms = lost ? 0 : s_expiry (self, job, flying);
-        uint64_t hedge_ms = flying ? try_queue_hedge_ms (job, self->client) : UINT64_MAX;
-        if (MIN (expiry_ms, hedge_ms) > self->woke_ms) {
-            self->expiry_ms = MIN (self->expiry_ms, MIN (expiry_ms, hedge_ms));
+        s_fail_try (self, job, retry_after_no_connection (job, self->client, now_ms), now_ms);
+    }
+}
+
+/*  Gives up the held tries of a link whose time is over. */
+static void s_expire_held (dispatcher_t *self, try_queue_t *tries)
+{
+    uint64_t now_ms = self->woke_ms;
+    for (dispatch_t *job = TAILQ_FIRST (&tries->held), *after; job; job = after) {
+        after = TAILQ_NEXT (job, queue);
+        uint64_t expiry_ms = s_held_expiry_ms (self, job);
+        if (expiry_ms > now_ms)
+            self->expiry_ms = MIN (self->expiry_ms, expiry_ms);
+        else if (tries->connection_id == 0)
+            s_fail_try (self, job, retry_after_no_connection (job, self->client, now_ms), now_ms);
+        else
+            s_fail_try (self, job, retry_after_held_timeout (job, self->client, now_ms), now_ms);
+    }
+}
+
+/*  Gives up all flying tries of a link whose connection has ended. */
+static void s_break_flying (dispatcher_t *self, try_queue_t *tries)
+{
+    uint64_t now_ms = self->woke_ms;
+    for (dispatch_t *job = TAILQ_FIRST (&tries->flying), *after; job; job = after) {
+        after = TAILQ_NEXT (job, queue);
+        if (self->options.batch) /* As many tries could break its next connection too. */
+            s_adapt_window (self, job, CW_NO_NODE, now_ms);
+        s_fail_try (self, job, retry_after_break (job, self->client, now_ms), now_ms);
+    }
+}
+
+/*  Hedges or gives up the flying tries of a link that are due for it. */
+static void s_expire_flying (dispatcher_t *self, try_queue_t *tries)
+{
+    uint64_t now_ms = self->woke_ms;
+    for (dispatch_t *job = TAILQ_FIRST (&tries->flying), *after; job; job = after) {
+        after = TAILQ_NEXT (job, queue);
+        uint64_t expiry_ms = s_flying_expiry_ms (self, job);
+        uint64_t due_ms = MIN (expiry_ms, try_queue_hedge_ms (job, self->client));
+        if (due_ms > now_ms) {
+            self->expiry_ms = MIN (self->expiry_ms, due_ms);
             continue;
         }
-        bool silent = tries->connection_id != 0 && !lost;
-        /* As many tries could break a batch's next connection too. */
-        if (flying && (lost ? self->options.batch
-                            : !dispatch_leaves (job, self->client, false, self->woke_ms)))
-            s_adapt_window (self, job, lost ? CW_NO_NODE : CW_TIMEOUT, self->woke_ms);
-        if (expiry_ms > self->woke_ms) {
-            dispatch_hedge (job, self->client);
-            TAILQ_INSERT_TAIL (&self->hedges, job, hedges);
-            s_end_try (self, queue, &self->ready, job);
-            continue;
-        }
-        retry_step_t step = retry_after_loss (job, self->client, flying, silent, self->woke_ms);
-        s_fail_try (self, queue, job, step, self->woke_ms);
+        if (!dispatch_leaves_ready_link (job, self->client, now_ms))
+            s_adapt_window (self, job, CW_TIMEOUT, now_ms);
+        if (expiry_ms > now_ms)
+            s_hedge (self, job);
+        else if (tries->connection_id == 0)
+            s_fail_try (self, job, retry_after_break (job, self->client, now_ms), now_ms);
+        else
+            s_fail_try (self, job, retry_after_flying_timeout (job, self->client, now_ms), now_ms);
     }
 }
 
@@ -516,7 +589,7 @@ static void s_expire (dispatcher_t *self, try_queue_t *tries, queue_t *queue, bo
 static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link, bool searches)
 {
     if (tries->connection_id != link_connection_id (link)) {
-        s_expire (self, tries, &tries->flying, true);
+        s_break_flying (self, tries);
         if (self->blocking && link != self->links)
             return; /* The call is back at its earlier try. */
     }
@@ -574,19 +647,22 @@ static void s_end_iteration (dispatcher_t *self)
     for (size_t i = 0; i < self->count; i++) {
         try_queue_t *tries = &self->try_queues[i];
         s_tend (self, tries, &self->links[i], searches);
-        s_expire (self, tries, &tries->held, s_is_barred (self, &self->links[i]));
+        if (s_is_barred (self, &self->links[i]))
+            s_fail_held (self, tries);
+        else
+            s_expire_held (self, tries);
         /* Another node may have become better than an unresponsive one. */
         if (due || node_health_is_unresponsive (&self->links[i].health))
-            s_expire (self, tries, &tries->flying, false);
+            s_expire_flying (self, tries);
     }
     if (self->woke_ms >= self->resume_ms || self->stopped) {
         self->resume_ms = UINT64_MAX;
         for (dispatch_t *job = TAILQ_FIRST (&self->paused), *after; job; job = after) {
             after = TAILQ_NEXT (job, queue);
-            if (job->until_ms <= self->woke_ms)
-                s_move (&self->paused, &self->ready, job);
+            if (job->resume_ms <= self->woke_ms)
+                s_move (self, job, DISPATCH_READY);
             else
-                self->resume_ms = MIN (self->resume_ms, job->until_ms);
+                self->resume_ms = MIN (self->resume_ms, job->resume_ms);
         }
         self->pause_ms = MIN (2 * self->pause_ms, PAUSE_MS_MAX);
     }
@@ -599,9 +675,14 @@ static bool s_conclude (dispatcher_t *self, dispatch_t *job, dispatch_outcome_t 
 {
     bool good = job->status == CW_OK || job->status == CW_NOT_FOUND;
     s_drop_hedged (self, job);
-    if (!good && dispatch_extends (job, self->client, clock_now_ms ())) {
-        s_move (&self->ended, s_queue (self, job, RETRY_AFTER_PAUSE, clock_now_ms ()), job);
-        return false;
+    if (!good && !call_settles (job->status, job->request.write)) {
+        uint64_t now_ms = clock_now_ms ();
+        dispatch_note_stall (job, self->client, now_ms);
+        if (dispatch_extend (job, now_ms)) {
+            s_plan_pause (self, job, clock_now_ms ());
+            s_move (self, job, DISPATCH_PAUSED);
+            return false;
+        }
     }
     outcome->status = dispatch_conclude (job, self->client, self->message);
     outcome->message = self->message;
@@ -617,10 +698,10 @@ static bool s_conclude (dispatcher_t *self, dispatch_t *job, dispatch_outcome_t 
     }
     uint64_t due_ms = clock_now_ms () + (uint64_t) pause_ms;
     dispatch_begin (job, self->client, self->nodes, self->options.persists, due_ms);
-    job->until_ms = due_ms;
+    job->resume_ms = due_ms;
     if (pause_ms > 0)
         self->resume_ms = MIN (self->resume_ms, due_ms);
-    TAILQ_INSERT_TAIL (pause_ms > 0 ? &self->paused : &self->ready, job, queue);
+    s_move (self, job, pause_ms > 0 ? DISPATCH_PAUSED : DISPATCH_READY);
     return false;
 }
 

@@ -35,102 +35,179 @@ const retry_rule_t retry_rules[TRY_OUTCOMES_COUNT] = {
 };
 /* clang-format on */
 
-/* ---- the pass ---- */
+/* ---- the nodes that were asked ---- */
 
 static uint64_t s_bit (const dispatch_t *job, size_t link)
 {
     return node_order_bit (dispatch_choice (job, 0), link);
 }
 
-/*  A service counts the unresponsive nodes as asked, unless all are: its health checks never rest.
- *  Returns the number of the other nodes. */
-static uint32_t s_skip_unresponsive (dispatch_t *job, const cw_client_t *client)
+static void s_mark_asked (dispatch_t *job)
 {
-    uint64_t skipped = 0;
-    uint32_t others = 0;
-    for (size_t i = 0; client->service && i < job->node_count; i++)
-        if (node_health_is_unresponsive (&client->links[i].health))
-            skipped |= s_bit (job, i);
-        else
-            others++;
-    job->asked |= others > 0 ? skipped : 0;
-    return others > 0 ? others : job->node_count;
+    job->pass.asked |= s_bit (job, job->link);
+}
+
+static bool s_has_asked (const dispatch_t *job, size_t link)
+{
+    return (job->pass.asked & s_bit (job, link)) != 0;
 }
 
 static bool s_has_asked_all (const dispatch_t *job)
 {
     uint64_t all = job->node_count < 64 ? (UINT64_C (1) << job->node_count) - 1 : UINT64_MAX;
-    return (job->asked & all) == all;
+    return (job->pass.asked & all) == all;
 }
 
-/*  Lets the job go on to a learned member, if one is left. Returns true if it does. Only a member
- *  that answers gets the try, so a lost one leaves no write in doubt. `hurries` cuts the wait. */
-static bool s_spill (dispatch_t *job, cw_client_t *client, bool hurries, uint64_t now_ms)
+static size_t s_max_tries (const cw_client_t *client)
 {
-    if (!job->spill.is_allowed || job->members_end == 0)
-        return false;
-    /* Nodes that stop or start say nothing about the cluster, so any member may stand in. */
-    bool stands_in = job->reason == REASON_ASK_ANOTHER && node_order_needs_members (client, now_ms);
-    job->spill.needs_greeting = !stands_in;
-    hurries &= !stands_in;
-    if (job->spill.until_ms == 0 || stands_in)
-        job->spill.until_ms = now_ms + (hurries ? DISPATCH_HURRIED_MS : FAILOVER_CONNECT_MS);
+    return client->given + EXTRA_NODES_COUNT;
+}
+
+/*  A service counts the unresponsive nodes as asked, unless all are: its health checks notice their
+ *  return. Returns the number of nodes that are not skipped. */
+static uint32_t s_skip_unresponsive (dispatch_t *job, const cw_client_t *client)
+{
+    if (!client->service)
+        return job->node_count;
+    uint64_t skipped = 0;
+    uint32_t responsive = 0;
+    for (size_t i = 0; i < job->node_count; i++)
+        if (node_health_is_unresponsive (&client->links[i].health))
+            skipped |= s_bit (job, i);
+        else
+            responsive++;
+    if (responsive == 0)
+        return job->node_count;
+    job->pass.asked |= skipped;
+    return responsive;
+}
+
+/* ---- learned members ---- */
+
+/*  How long a job waits for a learned member to answer. */
+typedef enum {
+    WAIT_BRIEF, /* DISPATCH_HURRIED_MS for all members, because the caller has another way */
+    WAIT_FULL,  /* FAILOVER_CONNECT_MS, which begins anew for each member that is ready */
+} spill_wait_t;
+
+/*  Starts the search for members, and returns the best link among all nodes. */
+static size_t s_search_members (const dispatch_t *job, cw_client_t *client, uint64_t now_ms)
+{
     failover_search (client, now_ms);
     node_choice_t choice = dispatch_choice (job, 0);
     choice.spills = true;
-    size_t next = node_order_choose (client, choice, now_ms);
-    bool is_left = next >= job->link_count && !(job->asked & s_bit (job, next));
-    if (client->links[next].member.ready && !hurries)
-        job->spill.until_ms = now_ms + FAILOVER_CONNECT_MS;
-    bool has_tries = stands_in || job->spill.count < SPILLS_COUNT;
-    return job->spill.active = is_left && has_tries && now_ms < job->spill.until_ms;
+    return node_order_choose (client, choice, now_ms);
 }
+
+static bool s_is_unasked_member (const dispatch_t *job, size_t link)
+{
+    return link >= job->link_count && !s_has_asked (job, link);
+}
+
+/*  Nodes that stop or start say nothing about the cluster, so each member may stand in for them. */
+static dispatch_spill_mode_t s_spill_to_any (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
+{
+    job->pass.spill.until_ms = now_ms + FAILOVER_CONNECT_MS;
+    size_t next = s_search_members (job, client, now_ms);
+    return s_is_unasked_member (job, next) ? SPILL_STANDS_IN : SPILL_NONE;
+}
+
+/*  Only a member that answers a greeting gets the try, so a lost one leaves no write in doubt. */
+static dispatch_spill_mode_t s_spill_to_few (dispatch_t *job, cw_client_t *client,
+                                             spill_wait_t wait, uint64_t now_ms)
+{
+    dispatch_spill_t *spill = &job->pass.spill;
+    if (spill->until_ms == 0)
+        spill->until_ms = now_ms + (wait == WAIT_BRIEF ? DISPATCH_HURRIED_MS : FAILOVER_CONNECT_MS);
+    size_t next = s_search_members (job, client, now_ms);
+    if (client->links[next].member.ready && wait == WAIT_FULL)
+        spill->until_ms = now_ms + FAILOVER_CONNECT_MS;
+    if (!s_is_unasked_member (job, next) || spill->count >= SPILLS_COUNT)
+        return SPILL_NONE;
+    return now_ms < spill->until_ms ? SPILL_GREETS : SPILL_NONE;
+}
+
+/*  Lets the job go on to a learned member, if one is left. Returns true if it does. */
+static bool s_spill (dispatch_t *job, cw_client_t *client, spill_wait_t wait, uint64_t now_ms)
+{
+    dispatch_spill_t *spill = &job->pass.spill;
+    if (!spill->is_allowed || job->members_end == 0)
+        return false;
+    if (job->reason == REASON_ASK_ANOTHER && node_order_needs_members (client, now_ms))
+        spill->mode = s_spill_to_any (job, client, now_ms);
+    else
+        spill->mode = s_spill_to_few (job, client, wait, now_ms);
+    return spill->mode != SPILL_NONE;
+}
+
+/*  After `unavailable`, the caller of a merging write or of a lease goes on without a majority. */
+static spill_wait_t s_spill_wait (const dispatch_t *job)
+{
+    if (job->status == CW_UNAVAILABLE && (job->may_merge || job->request.is_turn_step))
+        return WAIT_BRIEF;
+    return WAIT_FULL;
+}
+
+/* ---- the next step ---- */
 
 /*  Returns the next step in the job's pass. */
 static retry_step_t s_advance_pass (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
 {
-    uint32_t awake = s_skip_unresponsive (job, client);
-    if (job->repeats_at_node)
+    uint32_t responsive = s_skip_unresponsive (job, client);
+    if (job->try.repeats_at_node)
         return RETRY_NOW;
-    /* Without a refusal that says otherwise, mostly silent nodes mean a lost majority. A request
-     * that needs one is then not worth a second pass. */
-    bool minority =
-        awake < job->node_count && health_check_lacks_majority (client, job->node_count);
-    bool hopeless = minority && job->strict && !job->in_doubt;
-    job->lacked_time &= job->message || !minority;
-    size_t max_tries = client->given + EXTRA_NODES_COUNT;
-    bool refused = job->refusals + (hopeless ? job->slow_refusals : 0) >= MIN (awake, max_tries);
-    if (!refused && !s_has_asked_all (job) && job->tries <= max_tries)
+    uint32_t refusals = job->refusals;
+    if (responsive < job->node_count && health_check_lacks_majority (client, job->node_count)) {
+        /* Without a refusal that says otherwise, mostly silent nodes mean a lost majority. */
+        if (!job->message)
+            job->lacked_time = false;
+        /* A request that needs a majority is then not worth a second pass. */
+        if (job->request.strict && !job->in_doubt)
+            refusals += job->slow_refusals;
+    }
+    bool all_refuse = refusals >= MIN (responsive, s_max_tries (client));
+    if (!all_refuse && !s_has_asked_all (job) && job->tries <= s_max_tries (client))
         return RETRY_NOW;
-    bool hurries = (job->may_merge || job->is_turn_step) && job->status == CW_UNAVAILABLE;
-    if (s_spill (job, client, hurries, now_ms))
+    if (s_spill (job, client, s_spill_wait (job), now_ms))
         return RETRY_NOW;
-    if (refused)
+    if (all_refuse)
         return RETRY_NEVER;
     if (s_has_asked_all (job))
-        job->asked = 0;
-    job->spill = (dispatch_spill_t){0};
+        dispatch_begin_pass (job);
+    else /* The limit on tries has interrupted the pass, which goes on with the given nodes. */
+        job->pass.spill = (dispatch_spill_t){0};
     return job->persists ? RETRY_AFTER_PAUSE : RETRY_NOW;
 }
 
-/*  A node has told the key's absence, but another one may be on the large side of a network
- *  partition. Each is asked once at most, and the write keeps most of the time. */
-static retry_step_t s_ask_another_about_absence (dispatch_t *job, cw_client_t *client,
-                                                 uint64_t now_ms)
+/*  Returns true if the pass has yet to ask a given node that has not failed lately. */
+static bool s_has_healthy_node (const dispatch_t *job, const cw_client_t *client, uint64_t now_ms)
 {
-    job->avoids_owners = job->spill.is_allowed = true;
     node_choice_t choice = dispatch_choice (job, job->link + 1);
     choice.connects = true;
     choice.spills = false;
     size_t next = node_order_choose (client, choice, now_ms);
-    bool hopeful = next < job->link_count && !(job->asked & s_bit (job, next)) &&
-                   link_state (&client->links[next], now_ms) <= NODE_SLOW;
-    bool early = job->timeout_ms == 0 || now_ms + job->timeout_ms / 3 * 2 < job->deadline_ms;
-    if (!early || job->tries > client->given + EXTRA_NODES_COUNT)
-        return RETRY_NEVER;
-    return hopeful || s_spill (job, client, true, now_ms) ? RETRY_NOW : RETRY_NEVER;
+    return next < job->link_count && !s_has_asked (job, next) &&
+           link_state (&client->links[next], now_ms) <= NODE_SLOW;
 }
 
+/*  A node has refused the read before a write, and has told its *absence*: how likely it is that
+ *  the key does not exist. But another node may be on the large side of a network partition. Each
+ *  is asked once at most, and the write keeps two thirds of the time. */
+static retry_step_t s_ask_another_about_absence (dispatch_t *job, cw_client_t *client,
+                                                 uint64_t now_ms)
+{
+    job->avoids_owners = true;
+    job->pass.spill.is_allowed = true;
+    if (job->timeout_ms > 0 && now_ms + job->timeout_ms / 3 * 2 >= job->deadline_ms)
+        return RETRY_NEVER;
+    if (job->tries > s_max_tries (client))
+        return RETRY_NEVER;
+    if (s_has_healthy_node (job, client, now_ms))
+        return RETRY_NOW;
+    return s_spill (job, client, WAIT_BRIEF, now_ms) ? RETRY_NOW : RETRY_NEVER;
+}
+
+/*  Returns the step after `overloaded`, in place of the `step` that the pass would take. */
 static retry_step_t s_spend_budget (const dispatch_t *job, cw_client_t *client, retry_step_t step,
                                     uint64_t now_ms)
 {
@@ -162,19 +239,43 @@ typedef struct {
     bool slow; /* The refusal took most of the try, so the node is slow or starting. */
 } failed_try_t;
 
-/*  Tells the node's health. Many tries that fail together are reported once. */
-static void s_blame_node (const dispatch_t *job, cw_client_t *client, failed_try_t failed,
-                          uint64_t now_ms)
+/*  What the node of a failed try is to its job. */
+typedef enum {
+    AT_GIVEN_NODE,
+    AT_OWNER,          /* It was a shortcut, so it uses up no try at a given node. */
+    AT_MEMBER,         /* The job has spilled to it. */
+    AT_UNREADY_MEMBER, /* It has not got the try. The search of failover.h judges it. */
+} target_t;
+
+static target_t s_classify_target (const dispatch_t *job, const cw_client_t *client,
+                                   failed_try_t failed)
 {
-    node_health_t *health = &client->links[job->link].health;
-    bool is_news =
-        job->blocking ? !job->repeats_at_node : !node_health_is_backing_off (health, now_ms);
-    node_health_observe (health, retry_rules[failed.outcome].health, now_ms);
-    if (is_news && job->has_others) {
-        outlier_match (&health->outlier, &client->links[client->current].health.outlier);
-        node_order_report (client, &client->links[job->link], failed.why);
-        direct_routing_doubt (client);
-    }
+    if (dispatch_is_at_member (job))
+        return failed.sent || client->links[job->link].member.ready ? AT_MEMBER : AT_UNREADY_MEMBER;
+    if (job->link >= job->link_count)
+        return AT_OWNER;
+    return job->try.at_owner && !job->request.prefers_first_owner ? AT_OWNER : AT_GIVEN_NODE;
+}
+
+static bool s_node_responds (const dispatch_t *job, const cw_client_t *client)
+{
+    return !node_health_is_unresponsive (&client->links[job->link].health);
+}
+
+/*  Notes whether the try may have stored a write, and whether the next one goes to its node. */
+static void s_note_doubt (dispatch_t *job, const cw_client_t *client, failed_try_t failed)
+{
+    const retry_rule_t *rule = &retry_rules[failed.outcome];
+    bool was_repeat = job->try.repeats_at_node;
+    job->try.repeats_at_node = false;
+    if (!rule->stored || !failed.sent || !job->request.write)
+        return;
+    job->in_doubt = true;
+    /* Only the frozen node may know whether it has counted an increment, and it may resume. */
+    if (job->counter.needed && failed.outcome == TRY_TIMED_OUT)
+        job->persists = true;
+    if (rule->next == NEXT_SAME_ONCE && !was_repeat && s_node_responds (job, client))
+        job->try.repeats_at_node = true;
 }
 
 static void s_count_refusal (dispatch_t *job, failed_try_t failed)
@@ -185,44 +286,62 @@ static void s_count_refusal (dispatch_t *job, failed_try_t failed)
         job->refusals = 0;
     else if (!failed.slow)
         job->refusals++;
-    job->spill.is_allowed = retry_rules[failed.outcome].next == NEXT_LEARNED;
+    job->pass.spill.is_allowed = retry_rules[failed.outcome].next == NEXT_LEARNED;
+}
+
+/*  Records the failure in the node's health. Many tries that fail together are reported once. */
+static void s_blame_node (const dispatch_t *job, cw_client_t *client, failed_try_t failed,
+                          uint64_t now_ms)
+{
+    node_health_t *health = &client->links[job->link].health;
+    bool is_news =
+        job->blocking ? !job->try.repeats_at_node : !node_health_is_backing_off (health, now_ms);
+    node_health_observe (health, retry_rules[failed.outcome].health, now_ms);
+    if (is_news && job->try.has_others) {
+        outlier_match (&health->outlier, &client->links[client->current].health.outlier);
+        node_order_report (client, &client->links[job->link], failed.why);
+        direct_routing_doubt (client);
+    }
+}
+
+/*  Records the failure in the job's pass. */
+static void s_count_node (dispatch_t *job, target_t target)
+{
+    if (target == AT_GIVEN_NODE || target == AT_MEMBER)
+        s_mark_asked (job);
+    if (target == AT_MEMBER && !job->try.repeats_at_node)
+        job->pass.spill.count++;
+}
+
+static retry_step_t s_next_step (dispatch_t *job, cw_client_t *client, target_t target,
+                                 uint64_t now_ms)
+{
+    if (job->absence.level != ABSENCE_UNSAID)
+        return s_ask_another_about_absence (job, client, now_ms);
+    if (target != AT_OWNER)
+        return s_advance_pass (job, client, now_ms);
+    job->refusals = 0;
+    return RETRY_NOW;
 }
 
 static retry_step_t s_apply_rule (dispatch_t *job, cw_client_t *client, failed_try_t failed,
                                   uint64_t now_ms)
 {
     const retry_rule_t *rule = &retry_rules[failed.outcome];
-    bool in_doubt = rule->stored && failed.sent && job->write;
-    bool responds = !node_health_is_unresponsive (&client->links[job->link].health);
-    bool at_member = job->link >= job->link_count && !job->at_owner;
-    job->in_doubt |= in_doubt;
-    /* Only the frozen node may know whether it has counted, and it may resume. */
-    job->persists |= in_doubt && job->counter.needed && failed.outcome == TRY_TIMED_OUT;
-    job->repeats_at_node =
-        in_doubt && rule->next == NEXT_SAME_ONCE && !job->repeats_at_node && responds;
-    job->avoids_owners |=
-        responds; /* After a silent owner, the next owner is as good as any node. */
-    /* The search judges a member that is not ready. */
-    bool is_tried = failed.sent || !at_member || client->links[job->link].member.ready;
-    job->spill.count += at_member && is_tried && !job->repeats_at_node;
+    target_t target = s_classify_target (job, client, failed);
+    bool responds = s_node_responds (job, client);
+    s_note_doubt (job, client, failed);
     if (rule->refusal)
         s_count_refusal (job, failed);
-    /* A failure at an owner uses up no try at a given node. */
-    bool is_free = job->at_owner && (job->link >= job->link_count || !job->prefers_first_owner);
-    if (is_tried) {
+    if (target != AT_UNREADY_MEMBER)
         s_blame_node (job, client, failed, now_ms);
-        job->asked |= is_free ? 0 : s_bit (job, job->link);
-    }
+    s_count_node (job, target);
+    if (responds) /* After a silent owner, the next owner is as good as any node. */
+        job->avoids_owners = true;
     /* A member that has yet to connect is better than a second try at a node that is stuck. */
-    if (failed.outcome == TRY_TIMED_OUT && responds)
-        job->spill.is_allowed |= node_order_needs_members (client, now_ms);
-    retry_step_t step = RETRY_NOW;
-    if (job->absence.level != ABSENCE_UNSAID)
-        step = s_ask_another_about_absence (job, client, now_ms);
-    else if (is_free)
-        job->refusals = 0;
-    else
-        step = s_advance_pass (job, client, now_ms);
+    if (failed.outcome == TRY_TIMED_OUT && responds && node_order_needs_members (client, now_ms))
+        job->pass.spill.is_allowed = true;
+    retry_step_t step = s_next_step (job, client, target, now_ms);
     return rule->next == NEXT_BACKOFF ? s_spend_budget (job, client, step, now_ms) : step;
 }
 
@@ -230,37 +349,92 @@ static retry_step_t s_apply_rule (dispatch_t *job, cw_client_t *client, failed_t
 
 static try_outcome_t s_classify_refusal (const dispatch_t *job)
 {
-    if (job->status == CW_UNKNOWN && job->write && !job->repeats_at_node)
+    if (job->status == CW_UNKNOWN && job->request.write && !job->try.repeats_at_node)
         return TRY_UNKNOWN;
     if (job->status == CW_UNAVAILABLE)
         return job->reason == REASON_ASK_ANOTHER ? TRY_ASK_ANOTHER : TRY_UNAVAILABLE;
     return job->status == CW_OVERLOADED ? TRY_OVERLOADED : TRY_REFUSED;
 }
 
+/*  Returns true if the node could not begin a plain write before the request's `until`. */
+static bool s_has_expired (const dispatch_t *job, uint64_t now_ms)
+{
+    if (job->status != CW_OVERLOADED && job->status != CW_UNAVAILABLE)
+        return false;
+    return job->try.kept_until_ms > 0 && now_ms >= job->try.kept_until_ms;
+}
+
 retry_step_t retry_after_refusal (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
 {
     assert (job->message);
-    if (job->got_absence) {
-        job->asked |= s_bit (job, job->link);
-        job->spill.count += job->link >= job->link_count && !job->at_owner;
+    if (job->got_absence) { /* The node has done what it could, so it is not blamed. */
+        s_mark_asked (job);
+        if (dispatch_is_at_member (job))
+            job->pass.spill.count++;
         return s_ask_another_about_absence (job, client, now_ms);
     }
     failed_try_t failed = {s_classify_refusal (job), job->message, .sent = true};
-    /* The node could not begin a plain write before its `until`. The next small writes get a later
-     * one. After a large write, the pace sees to that. */
-    bool expired = (job->status == CW_OVERLOADED || job->status == CW_UNAVAILABLE) &&
-                   job->kept_until_ms > 0 && now_ms >= job->kept_until_ms;
-    if (expired && failed.outcome == TRY_OVERLOADED && job->kind == TRY_PLAIN)
-        client->links[job->link].health.outlier.mean_ms[job->class] =
-            (uint32_t) (now_ms - job->began_ms);
-    failed.slow = expired || 2 * now_ms > job->began_ms + job->until_ms;
-    job->slow_refusals += failed.slow && job->link < job->link_count;
+    bool expired = s_has_expired (job, now_ms);
+    /* A higher mean gives the next small writes a later `until`. Large ones have try_limits.h. */
+    if (expired && failed.outcome == TRY_OVERLOADED && job->request.kind == TRY_PLAIN)
+        client->links[job->link].health.outlier.mean_ms[job->request.class] =
+            (uint32_t) (now_ms - job->try.began_ms);
+    failed.slow = expired || 2 * now_ms > job->try.began_ms + job->try.until_ms;
+    if (failed.slow && job->link < job->link_count)
+        job->slow_refusals++;
     return s_apply_rule (job, client, failed, now_ms);
 }
 
-/* ---- no reply ---- */
+/* ---- a try without a reply ---- */
 
-/*  Ends a try that was not sent, because its link leads to a stranger. */
+/*  Notes that the job has reached a node, though no reply has come. */
+static void s_note_reached (dispatch_t *job)
+{
+    if (job->status == CW_NO_NODE)
+        job->status = CW_TIMEOUT;
+}
+
+static try_outcome_t s_classify_timeout (const dispatch_t *job, const link_t *link, uint64_t now_ms)
+{
+    uint64_t probe_ms = link->watch.probe_finished_ms;
+    if (probe_ms > job->try.began_ms && now_ms < probe_ms + job->try.limits.silent_ms)
+        return TRY_DROPPED;
+    return TRY_TIMED_OUT;
+}
+
+/*  After a time-out, an owner gets no request until it has answered a new greeting. */
+static void s_distrust_owner (const dispatch_t *job, link_t *link, try_outcome_t outcome)
+{
+    if (outcome == TRY_TIMED_OUT && job->try.at_owner)
+        link->greeting_answered_on = link->greeting_sent_on = 0;
+}
+
+retry_step_t retry_after_break (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
+{
+    s_note_reached (job);
+    const failed_try_t failed = {TRY_BROKEN, "no answer", .sent = true};
+    return s_apply_rule (job, client, failed, now_ms);
+}
+
+retry_step_t retry_after_flying_timeout (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
+{
+    link_t *link = &client->links[job->link];
+    const failed_try_t failed = {s_classify_timeout (job, link, now_ms), "no answer", .sent = true};
+    s_distrust_owner (job, link, failed.outcome);
+    s_note_reached (job);
+    /* A node that has the request, and still answers pings, is only slow. */
+    if (s_node_responds (job, client)) {
+        if (job->reason == REASON_ASK_ANOTHER)
+            job->lacked_time = true;
+        if (job->request.prefers_first_owner && job->link < job->link_count)
+            job->slow_refusals++;
+    }
+    return s_apply_rule (job, client, failed, now_ms);
+}
+
+/* ---- a try that was not sent ---- */
+
+/*  The link leads to a *stranger*: a node of another cluster, or of none. */
 static retry_step_t s_after_stranger (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
 {
     char message[CALL_MESSAGE_CHARS];
@@ -270,55 +444,49 @@ static retry_step_t s_after_stranger (dispatch_t *job, cw_client_t *client, uint
         dispatch_refuse (job, CW_UNAVAILABLE, REASON_ASK_ANOTHER, message); /* as that node would */
     else if (job->status == CW_NO_NODE)
         dispatch_refuse (job, CW_NO_NODE, REASON_NONE, message);
-    job->refusals += client->expected != 0;
+    if (client->expected) /* This client never follows to another cluster. */
+        job->refusals++;
     const failed_try_t failed = {TRY_NOT_SENT, .why = "not in this client's cluster"};
     return s_apply_rule (job, client, failed, now_ms);
 }
 
-static try_outcome_t s_classify_loss (const dispatch_t *job, const cw_client_t *client, bool sent,
-                                      bool timed_out, uint64_t now_ms)
-{
-    const link_t *link = &client->links[job->link];
-    if (!timed_out)
-        return sent ? TRY_BROKEN : TRY_NOT_SENT;
-    /* A node that has answered is not to blame while the first cluster check goes on. */
-    if (!sent && !job->skips_cluster_check &&
-        link->named.connection_id == link_connection_id (link) &&
-        !cluster_check_admits (client, link))
-        return TRY_NOT_SENT;
-    bool works = link->watch.probe_finished_ms > job->began_ms &&
-                 now_ms < link->watch.probe_finished_ms + job->limits.silent_ms;
-    return works ? TRY_DROPPED : TRY_TIMED_OUT;
-}
-
-retry_step_t retry_after_loss (dispatch_t *job, cw_client_t *client, bool sent, bool timed_out,
-                               uint64_t now_ms)
+/*  `outcome` holds unless the node has refused the client's token, or is a stranger. */
+static retry_step_t s_after_unsent (dispatch_t *job, cw_client_t *client, try_outcome_t outcome,
+                                    uint64_t now_ms)
 {
     link_t *link = &client->links[job->link];
     bool given = job->link < client->given;
-    if (!sent && !job->in_doubt)
+    if (!job->in_doubt) /* An increment fetches a new ticket from its next node (counter.h). */
         bytes_clear (&job->counter.ticket);
     /* A new token may not have reached this node yet, so the other nodes are tried too. */
-    if (!sent && link_status (link).is_denied && !job->spill.active) {
+    if (link_status (link).is_denied && job->pass.spill.mode == SPILL_NONE) {
         dispatch_refuse (job, CW_FORBIDDEN, REASON_UNKNOWN_TOKEN, CREDENTIALS_UNKNOWN);
         return retry_after_refusal (job, client, now_ms);
     }
-    if (!sent && given && !job->skips_cluster_check && cluster_check_rejects (client, link))
+    if (given && !job->skips_cluster_check && cluster_check_rejects (client, link))
         return s_after_stranger (job, client, now_ms);
-    if (!sent && link_connection_id (link) == 0 && (job->link < job->link_count || job->at_owner))
+    if (link_connection_id (link) == 0 && !dispatch_is_at_member (job))
         health_check_take_silence (link, now_ms);
-    try_outcome_t outcome = s_classify_loss (job, client, sent, timed_out, now_ms);
-    if (outcome == TRY_TIMED_OUT && job->at_owner)
-        link->greeting_answered_on = link->greeting_sent_on =
-            0; /* The owner must answer a new greeting. */
+    if (outcome == TRY_NOT_SENT)
+        return s_apply_rule (job, client, (failed_try_t){outcome, .why = "no connection"}, now_ms);
+    s_distrust_owner (job, link, outcome);
     /* A mere connection to a node that the caller has not named does not count as reaching it. */
-    if (job->status == CW_NO_NODE && (sent || (given && outcome != TRY_NOT_SENT)))
-        job->status = CW_TIMEOUT;
-    /* A node that has the request, and still answers pings, is only slow. */
-    if (sent && timed_out && !node_health_is_unresponsive (&link->health)) {
-        job->lacked_time |= job->reason == REASON_ASK_ANOTHER;
-        job->slow_refusals += job->prefers_first_owner && job->link < job->link_count;
-    }
-    const char *why = outcome == TRY_NOT_SENT ? "no connection" : "no answer";
-    return s_apply_rule (job, client, (failed_try_t){outcome, why, .sent = sent}, now_ms);
+    if (given)
+        s_note_reached (job);
+    return s_apply_rule (job, client, (failed_try_t){outcome, .why = "no answer"}, now_ms);
+}
+
+retry_step_t retry_after_no_connection (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
+{
+    return s_after_unsent (job, client, TRY_NOT_SENT, now_ms);
+}
+
+retry_step_t retry_after_held_timeout (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
+{
+    const link_t *link = &client->links[job->link];
+    /* A node that has named its cluster is not to blame while the first cluster check goes on. */
+    if (!job->skips_cluster_check && link->named.connection_id == link_connection_id (link) &&
+        !cluster_check_admits (client, link))
+        return s_after_unsent (job, client, TRY_NOT_SENT, now_ms);
+    return s_after_unsent (job, client, s_classify_timeout (job, link, now_ms), now_ms);
 }

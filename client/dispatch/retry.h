@@ -3,9 +3,10 @@
  *  The try is classified once, and one table says the rest. docs/reference/failover.md shows that
  *  table, and all clients follow its copy in tests/client/cases.json.
  *
- *  A *pass* asks each given node once. A job ends when as many nodes have refused it at once. If
- *  they were `unavailable`, it first *spills* to learned members, which may have a majority. The
- *  *retry budget* keeps resends after `overloaded` from multiplying the load.
+ *  A *pass* asks each *given* node once: each node that the caller has named. A job ends when it
+ *  has as many prompt refusals as nodes. If they were `unavailable`, it first *spills* to *learned*
+ *  members (failover.h), which may have a majority. The *retry budget* keeps resends after
+ *  `overloaded` from multiplying the load. client.h says what a service is.
  */
 #ifndef CARTWHEEL_CLIENT_RETRY_H
 #define CARTWHEEL_CLIENT_RETRY_H
@@ -44,12 +45,18 @@ extern const retry_rule_t retry_rules[TRY_OUTCOMES_COUNT];
 
 typedef enum { RETRY_NOW, RETRY_AFTER_PAUSE, RETRY_NEVER } retry_step_t;
 
-/*  These return the job's next step after a try was refused, or got no reply. `sent` says that the
- *  request has left this process, and `timed_out` that the try was given up while its connection
- *  was still up. */
+/*  Each of these records how a try has failed, and returns the job's next step. */
+
+/*  The node has refused the try, as dispatch_refuse has recorded. */
 retry_step_t retry_after_refusal (dispatch_t *job, cw_client_t *client, uint64_t now_ms);
-retry_step_t retry_after_loss (dispatch_t *job, cw_client_t *client, bool sent, bool timed_out,
-                               uint64_t now_ms);
+/*  The try was sent, and its connection has ended before the reply. */
+retry_step_t retry_after_break (dispatch_t *job, cw_client_t *client, uint64_t now_ms);
+/*  The try was sent, and was given up while its connection was still up. */
+retry_step_t retry_after_flying_timeout (dispatch_t *job, cw_client_t *client, uint64_t now_ms);
+/*  The try was not sent, because its link has no connection, or one that may not carry it. */
+retry_step_t retry_after_no_connection (dispatch_t *job, cw_client_t *client, uint64_t now_ms);
+/*  The try was not sent, and was given up while its connection was up. */
+retry_step_t retry_after_held_timeout (dispatch_t *job, cw_client_t *client, uint64_t now_ms);
 
 /*  Returns how long a blocking call waits before it repeats a pass, or reports `overloaded`. Many
  *  threads that call again at once would leave the nodes no time for anything but refusals. */

@@ -20,10 +20,10 @@ void try_queue_open (try_queue_t *self, link_t *link, uint64_t now_us)
     TAILQ_INIT (&self->flying);
 }
 
-dispatch_t *try_queue_find (const try_queue_t *self, uint64_t number)
+dispatch_t *try_queue_find (const try_queue_t *self, uint64_t id)
 {
     dispatch_t *job = TAILQ_FIRST (&self->flying);
-    while (job && (int64_t) (job->id - number) < 0)
+    while (job && (int64_t) (job->try.id - id) < 0)
         job = TAILQ_NEXT (job, queue);
     return job;
 }
@@ -31,26 +31,36 @@ dispatch_t *try_queue_find (const try_queue_t *self, uint64_t number)
 uint64_t try_queue_bytes_ahead (const try_queue_t *self, const dispatch_t *job)
 {
     uint64_t bytes = 0;
-    const dispatch_t *earlier = job->kind == TRY_LARGE ? TAILQ_FIRST (&self->flying) : NULL;
+    const dispatch_t *earlier = job->request.kind == TRY_LARGE ? TAILQ_FIRST (&self->flying) : NULL;
     for (; earlier; earlier = TAILQ_NEXT (earlier, queue))
-        bytes += earlier->written_bytes;
+        bytes += earlier->request.written_bytes;
     return bytes;
 }
 
 /*  A library pings only for a try that could go elsewhere, if only to a new connection. */
-static health_wait_t s_oldest_wait (const try_queue_t *self, const cw_client_t *client)
+static bool s_needs_pings (const dispatch_t *job, const cw_client_t *client)
 {
-    bool flying = !TAILQ_EMPTY (&self->flying);
-    const dispatch_t *job = TAILQ_FIRST (flying ? &self->flying : &self->held);
-    if (!job ||
-        (!client->service && (job->for_one_node || !(job->has_others || job->key.size > 0))))
-        return (health_wait_t){.began_ms = UINT64_MAX};
-    return (health_wait_t){job->began_ms + (flying ? job->limits.upload_ms : 0),
-                           job->limits.silent_ms};
+    if (client->service)
+        return true;
+    return !job->for_one_node && (job->try.has_others || job->request.key.size > 0);
 }
 
-/*  Any other refusal comes from a node that works. */
-static bool s_shows_work (bytes_t status)
+/*  Returns since when the link's oldest try has waited for its node, for health_check.h. */
+static health_wait_t s_oldest_wait (const try_queue_t *self, const cw_client_t *client)
+{
+    const dispatch_t *job = TAILQ_FIRST (TAILQ_EMPTY (&self->flying) ? &self->held : &self->flying);
+    if (!job || !s_needs_pings (job, client))
+        return (health_wait_t){.began_ms = UINT64_MAX};
+    health_wait_t wait = {job->try.began_ms, job->try.limits.silent_ms};
+    if (job->state == DISPATCH_FLYING)
+        wait.began_ms += job->try.limits.upload_ms; /* A ping waits behind the upload. */
+    return wait;
+}
+
+/* ---- replies ---- */
+
+/*  A node that is cut off from its peers gives one of these three statuses. */
+static bool s_shows_progress (bytes_t status)
 {
     return !bytes_equal (status, bytes_text ("timeout")) &&
            !bytes_equal (status, bytes_text ("unknown")) &&
@@ -60,40 +70,47 @@ static bool s_shows_work (bytes_t status)
 void try_queue_take_reply (const try_queue_t *self, link_t *link, const dispatch_t *job,
                            const write_reply_t *head, uint64_t now_ms)
 {
+    link->watch.answered_id = MAX (link->watch.answered_id, job->try.id);
+    if (job == TAILQ_FIRST (&self->flying) && s_shows_progress (head->status))
+        link->watch.progress_ms = now_ms;
+}
+
+void try_queue_take_other_reply (const try_queue_t *self, link_t *link, const write_reply_t *head,
+                                 uint64_t now_ms)
+{
     const dispatch_t *oldest = TAILQ_FIRST (&self->flying);
     bool is_about_key =
         head->context.size > 0 || bytes_equal (head->status, bytes_text ("overloaded"));
-    if (job)
-        link->watch.answered_id = MAX (link->watch.answered_id, job->id);
-    if (job ? job == oldest && s_shows_work (head->status)
-            : oldest && is_about_key && (int64_t) (link_read_id (head->id) - oldest->id) < 0)
+    if (oldest && is_about_key && (int64_t) (link_read_id (head->id) - oldest->try.id) < 0)
         link->watch.progress_ms = now_ms;
 }
 
 /* ---- probes ---- */
 
-/*  Returns since when a try has waited without a sign that its node works. */
-static uint64_t s_doubted_ms (const dispatch_t *job, const link_t *link)
+/*  Returns when the try began, or when its node last finished an earlier try or a probe. */
+static uint64_t s_last_sign_ms (const dispatch_t *job, const link_t *link)
 {
-    return MAX (job->began_ms, MAX (link->watch.progress_ms, link->watch.probe_finished_ms));
+    return MAX (job->try.began_ms, MAX (link->watch.progress_ms, link->watch.probe_finished_ms));
 }
 
 /*  A probe tells nothing about a node that does not even answer its ping. */
 static bool s_may_be_frozen (const dispatch_t *job, const link_t *link)
 {
     return node_health_is_unresponsive (&link->health) ||
-           link->watch.ping_missed_ms > job->began_ms ||
-           (link->watch.heard_ms <= job->began_ms && link->watch.ping_deadline_ms > 0);
+           link->watch.ping_missed_ms > job->try.began_ms ||
+           (link->watch.heard_ms <= job->try.began_ms && link->watch.ping_deadline_ms > 0);
 }
 
-/*  Returns true if the node has said that it cannot finish the probed try. */
+/*  Takes the answer to a probe, if one has come. Returns true if the node has refused it. A refusal
+ *  that shows a read of the key (absence.h) counts as a finished probe. */
 static bool s_take_probe (try_queue_t *self, link_t *link, uint64_t now_ms)
 {
     error_reply_t head;
     bool refused = false;
     if (link->probe.answer.data &&
         codec_decode (&error_reply_schema, link->probe.answer, &head, NULL) == 0) {
-        if (s_shows_work (head.status) || absence_read (link->probe.answer).level > ABSENCE_UNREAD)
+        if (s_shows_progress (head.status) ||
+            absence_read (link->probe.answer).level > ABSENCE_UNREAD)
             link->watch.probe_finished_ms = now_ms;
         else
             refused = bytes_equal (head.status, bytes_text ("unavailable"));
@@ -105,22 +122,23 @@ static bool s_take_probe (try_queue_t *self, link_t *link, uint64_t now_ms)
     return refused;
 }
 
-/*  Unless the key's own owners matter, it reads an absent key: the try's may hold a large value. */
+/*  The try's key may hold a large value, so the probe reads that key plus a zero byte. Only for a
+ *  small strict request does it read the key itself, from a majority of its owners. */
 static void s_send_probe (const dispatch_t *job, link_t *link, cw_client_t *client)
 {
     uint8_t absent[LIMIT_KEY_BYTES] = {0};
     request_t request = {0};
-    if (job->strict && job->kind != TRY_LARGE) {
+    if (job->request.strict && job->request.kind != TRY_LARGE) {
         uint32_t n = client->routing ? client->routing->route.n : 0;
-        GIVE (request, &request, key, bytes_lend (job->key));
+        GIVE (request, &request, key, bytes_lend (job->request.key));
         GIVE (request, &request, strict, true);
         GIVE (request, &request, r, n > 0 ? n / 2 + 1 : 2);
     } else {
-        size_t size = MIN (job->key.size, sizeof absent - 1);
-        memcpy (absent, job->key.data, size);
+        size_t size = MIN (job->request.key.size, sizeof absent - 1);
+        memcpy (absent, job->request.key.data, size);
         GIVE (request, &request, key, bytes_view (absent, size + 1));
-        if (job->quorum > 0)
-            GIVE (request, &request, r, job->quorum);
+        if (job->request.quorum > 0)
+            GIVE (request, &request, r, job->request.quorum);
     }
     discovery_send (client, link, &link->probe, "ttl", &request);
 }
@@ -131,40 +149,40 @@ static uint64_t s_probe (try_queue_t *self, link_t *link, cw_client_t *client, u
     if (s_take_probe (self, link, now_ms))
         return 0;
     const dispatch_t *job = TAILQ_FIRST (&self->flying);
-    for (; job && !job->is_probed; job = TAILQ_NEXT (job, queue))
-        if (now_ms < job->began_ms + job->limits.silent_ms / 2)
-            return job->began_ms + job->limits.silent_ms / 2; /* The others are younger. */
-    if (!job || (link->probe.pending && self->probed_ms > s_doubted_ms (job, link)))
+    for (; job && job->try.watch != WATCH_PROBE; job = TAILQ_NEXT (job, queue))
+        if (now_ms < job->try.began_ms + job->try.limits.silent_ms / 2)
+            return job->try.began_ms + job->try.limits.silent_ms / 2; /* The others are younger. */
+    if (!job || (link->probe.pending && self->probed_ms > s_last_sign_ms (job, link)))
         return UINT64_MAX;
     uint64_t due_ms =
-        MAX (s_doubted_ms (job, link), self->probed_ms) + 1 + job->limits.silent_ms / 2;
+        MAX (s_last_sign_ms (job, link), self->probed_ms) + 1 + job->try.limits.silent_ms / 2;
     if (now_ms < due_ms)
         return due_ms;
     if (s_may_be_frozen (job, link)) /* The answer to its ping leads here again. */
         return UINT64_MAX;
     self->probed_ms = now_ms;
-    self->probed_id = job->id;
+    self->probed_id = job->try.id;
     s_send_probe (job, link, client);
     return UINT64_MAX;
 }
 
-/*  If a third of the limit is over without a pong, looks for a node that can take the link's tries
- *  (dispatch_leaves). Returns when to call this again. */
-static uint64_t s_compare (const try_queue_t *self, const link_t *link, size_t count,
-                           cw_client_t *client, uint64_t now_ms)
+/*  If a ping has no answer after a third of `silent_ms`, looks for a node that can take the tries
+ *  (dispatch_leaves_ready_link). Returns when to call this again. */
+static uint64_t s_ping_others (const try_queue_t *self, const link_t *link, size_t count,
+                               cw_client_t *client, uint64_t now_ms)
 {
     const dispatch_t *job = TAILQ_EMPTY (&self->held) ? TAILQ_LAST (&self->flying, queue)
                                                       : TAILQ_LAST (&self->held, queue);
     health_wait_t wait = s_oldest_wait (self, client);
-    bool fails = node_health_is_unresponsive (&link->health);
+    bool unresponsive = node_health_is_unresponsive (&link->health);
     if (wait.began_ms == UINT64_MAX || link_connection_id (link) == 0 ||
-        (!fails && link->watch.ping_deadline_ms == 0))
+        (!unresponsive && link->watch.ping_deadline_ms == 0))
         return UINT64_MAX;
     wait.began_ms = MAX (wait.began_ms, link->watch.heard_ms);
     uint64_t due_ms = wait.began_ms + wait.silent_ms / 3;
-    if (!fails && now_ms < due_ms)
+    if (!unresponsive && now_ms < due_ms)
         return due_ms;
-    return health_check_compare (client, link, count, job->id, wait, now_ms);
+    return health_check_compare (client, link, count, job->try.id, wait, now_ms);
 }
 
 void try_queue_watch (try_queue_t *queues, link_t *links, size_t count, cw_client_t *client,
@@ -179,46 +197,96 @@ void try_queue_watch (try_queue_t *queues, link_t *links, size_t count, cw_clien
         uint64_t probe_ms = s_probe (&queues[i], &links[i], client, now_ms);
         uint64_t ping_ms =
             health_check_due_ms (client, &links[i], s_oldest_wait (&queues[i], client));
-        uint64_t others_ms = s_compare (&queues[i], &links[i], others, client, now_ms);
+        uint64_t others_ms = s_ping_others (&queues[i], &links[i], others, client, now_ms);
         *due_ms = MIN (MIN (*due_ms, others_ms), MIN (probe_ms, ping_ms));
     }
 }
 
 /* ---- the times of a try ---- */
 
-uint64_t try_queue_hedge_ms (const dispatch_t *job, const cw_client_t *client)
+/*  Returns when the try began, or when its node last finished an earlier one. */
+static uint64_t s_progress_ms (const dispatch_t *job, const link_t *link)
 {
-    const link_watch_t *watch = &client->links[job->link].watch;
-    if (!job->may_hedge)
-        return UINT64_MAX;
-    uint64_t hedge_ms = MAX (job->began_ms, watch->progress_ms) + job->limits.hedge_ms;
-    /* A quiet owner gets less time, because it only saves a hop. */
-    uint64_t quiet_ms = MAX (job->began_ms, watch->heard_ms) + job->limits.silent_ms / 2;
-    return job->at_owner ? MIN (hedge_ms, quiet_ms) : hedge_ms;
+    return MAX (job->try.began_ms, link->watch.progress_ms);
 }
 
-uint64_t try_queue_expiry_ms (const try_queue_t *self, const dispatch_t *job,
-                              const cw_client_t *client, bool flying, uint64_t now_ms)
+/*  Only a node that has answered a later request can be stuck. Any other may just be far away. */
+static bool s_has_answered_later (const dispatch_t *job, const link_t *link)
+{
+    return link->watch.answered_id > job->try.id || link->answered_greeting_ms >= job->try.began_ms;
+}
+
+uint64_t try_queue_hedge_ms (const dispatch_t *job, const cw_client_t *client)
 {
     const link_t *link = &client->links[job->link];
-    uint64_t waits_ms = MAX (job->began_ms, link->watch.progress_ms);
-    bool waits = !flying && (self->connection_id == 0 || self->unverified);
-    if (dispatch_leaves (job, client, waits, now_ms) || (flying && job->id == self->refused_id))
-        return flying ? job->kept_until_ms : 0;
-    if (job->spill.active && (job->spill.needs_greeting ? !flying : waits))
-        return job->spill.until_ms;
-    bool has_given = job->link < job->link_count ? job->link_count > 1 : job->at_owner;
-    if (waits && (has_given || self->connection_id == 0))
-        return job->began_ms +
-               MIN (has_given && !job->repeats_at_node ? CONNECT_MS : CONNECT_AGAIN_MS,
-                    job->limits.silent_ms);
-    /* A node is stuck, and not merely far away, only if it has answered a later request. */
-    bool is_near = link->watch.answered_id > job->id || link->answered_greeting_ms >= job->began_ms;
-    if (!flying) /* Behind flying tries, it shares their fate. */
-        return waits_ms + (self->flying_count == 0 && (is_near || waits) ? job->limits.stuck_ms
-                                                                         : job->try_timeout_ms);
-    uint64_t expiry_ms = waits_ms + job->until_ms - job->began_ms;
-    if (job->is_probed && is_near && !s_may_be_frozen (job, link))
-        expiry_ms = MIN (expiry_ms, s_doubted_ms (job, link) + job->limits.stuck_ms);
-    return MAX (expiry_ms, job->kept_until_ms);
+    if (job->try.watch != WATCH_HEDGE)
+        return UINT64_MAX;
+    uint64_t hedge_ms = s_progress_ms (job, link) + job->try.limits.hedge_ms;
+    if (!job->try.at_owner)
+        return hedge_ms;
+    /* A quiet owner gets less time, because it only saves a hop. */
+    uint64_t heard_ms = MAX (job->try.began_ms, link->watch.heard_ms);
+    return MIN (hedge_ms, heard_ms + job->try.limits.silent_ms / 2);
+}
+
+/*  Returns true if the job has a given link beside that of its try. */
+static bool s_has_other_given (const dispatch_t *job)
+{
+    return job->link < job->link_count ? job->link_count > 1 : job->try.at_owner;
+}
+
+/*  The try waits for a connection, or for the node to name its cluster. */
+static uint64_t s_unready_expiry_ms (const try_queue_t *self, const dispatch_t *job,
+                                     const cw_client_t *client, uint64_t now_ms)
+{
+    const try_limits_t *limits = &job->try.limits;
+    if (dispatch_leaves_unready_link (job, client, now_ms))
+        return 0;
+    if (job->pass.spill.mode != SPILL_NONE)
+        return job->pass.spill.until_ms; /* The wait for a learned member has its own limit. */
+    if (s_has_other_given (job) && !job->try.repeats_at_node)
+        return job->try.began_ms + MIN (CONNECT_MS, limits->silent_ms);
+    if (s_has_other_given (job) || self->connection_id == 0)
+        return job->try.began_ms + MIN (CONNECT_AGAIN_MS, limits->silent_ms);
+    uint64_t progress_ms = s_progress_ms (job, &client->links[job->link]);
+    if (self->flying_count > 0)
+        return progress_ms + job->try_timeout_ms; /* It fails with the tries before it. */
+    return progress_ms + limits->stuck_ms;
+}
+
+/*  The try waits for the answer to a greeting, or for room in the socket. */
+static uint64_t s_unsent_expiry_ms (const try_queue_t *self, const dispatch_t *job,
+                                    const cw_client_t *client, uint64_t now_ms)
+{
+    const link_t *link = &client->links[job->link];
+    if (dispatch_leaves_ready_link (job, client, now_ms))
+        return 0;
+    if (job->pass.spill.mode == SPILL_GREETS)
+        return job->pass.spill.until_ms;
+    if (self->flying_count == 0 && s_has_answered_later (job, link))
+        return s_progress_ms (job, link) + job->try.limits.stuck_ms;
+    return s_progress_ms (job, link) + job->try_timeout_ms;
+}
+
+uint64_t try_queue_held_expiry_ms (const try_queue_t *self, const dispatch_t *job,
+                                   const cw_client_t *client, uint64_t now_ms)
+{
+    if (self->connection_id == 0 || self->unverified)
+        return s_unready_expiry_ms (self, job, client, now_ms);
+    return s_unsent_expiry_ms (self, job, client, now_ms);
+}
+
+uint64_t try_queue_flying_expiry_ms (const try_queue_t *self, const dispatch_t *job,
+                                     const cw_client_t *client, uint64_t now_ms)
+{
+    const link_t *link = &client->links[job->link];
+    if (dispatch_leaves_ready_link (job, client, now_ms))
+        return job->try.kept_until_ms; /* The node does not respond, and another one does. */
+    if (job->try.id == self->refused_id)
+        return job->try.kept_until_ms; /* The node has refused the probe, so it is cut off. */
+    uint64_t expiry_ms = s_progress_ms (job, link) + job->try.until_ms - job->try.began_ms;
+    if (job->try.watch == WATCH_PROBE && s_has_answered_later (job, link) &&
+        !s_may_be_frozen (job, link))
+        expiry_ms = MIN (expiry_ms, s_last_sign_ms (job, link) + job->try.limits.stuck_ms);
+    return MAX (expiry_ms, job->try.kept_until_ms);
 }

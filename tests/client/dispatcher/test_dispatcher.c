@@ -323,7 +323,7 @@ Test (dispatcher, a_write_leaves_a_frozen_or_cut_off_node_once_it_has_expired_th
         model.nodes[0] = sick[i];
         cr_expect_lt (s_time (CW_PUT), i < 2 ? 520 : 770);
         cr_expect_eq (model.nodes[0].asked, 1);
-        cr_expect_leq (model.nodes[0].until_ms, model.tasks[0].job.began_ms + TRAVEL_MS);
+        cr_expect_leq (model.nodes[0].until_ms, model.tasks[0].job.try.began_ms + TRAVEL_MS);
         s_end ();
     }
 }

@@ -36,10 +36,10 @@ TestSuite (failed_tries, .fini = s_end);
 static void s_try (size_t link)
 {
     s_job.link = (uint32_t) link;
-    s_job.id = ++s_client->id;
-    s_job.began_ms = model.now_ms;
-    s_job.until_ms = model.now_ms + TIMEOUT_MS;
-    s_job.limits = try_limits_of (TIMEOUT_MS, TRY_READ, 0, 0);
+    s_job.try.id = ++s_client->id;
+    s_job.try.began_ms = model.now_ms;
+    s_job.try.until_ms = model.now_ms + TIMEOUT_MS;
+    s_job.try.limits = try_limits_of (TIMEOUT_MS, TRY_READ, 0, 0);
     try_queue_open (&s_queue, &s_client->links[link], clock_now_us ());
 }
 
@@ -107,32 +107,32 @@ static retry_step_t s_tell_absence (void)
 
 static retry_step_t s_time_out (void)
 {
-    return retry_after_loss (&s_job, s_client, true, true, model.now_ms);
+    return retry_after_flying_timeout (&s_job, s_client, model.now_ms);
 }
 
 static retry_step_t s_break (void)
 {
-    return retry_after_loss (&s_job, s_client, true, false, model.now_ms);
+    return retry_after_break (&s_job, s_client, model.now_ms);
 }
 
 static retry_step_t s_time_out_held (void)
 {
-    return retry_after_loss (&s_job, s_client, false, true, model.now_ms);
+    return retry_after_held_timeout (&s_job, s_client, model.now_ms);
 }
 
 static retry_step_t s_fail_to_connect (void)
 {
-    return retry_after_loss (&s_job, s_client, false, false, model.now_ms);
+    return retry_after_no_connection (&s_job, s_client, model.now_ms);
 }
 
 static uint64_t s_held_expiry_ms (void)
 {
-    return try_queue_expiry_ms (&s_queue, &s_job, s_client, false, model.now_ms);
+    return try_queue_held_expiry_ms (&s_queue, &s_job, s_client, model.now_ms);
 }
 
 static uint64_t s_flying_expiry_ms (void)
 {
-    return try_queue_expiry_ms (&s_queue, &s_job, s_client, true, model.now_ms);
+    return try_queue_flying_expiry_ms (&s_queue, &s_job, s_client, model.now_ms);
 }
 
 static bool s_spills (void)
@@ -184,8 +184,10 @@ Test (failed_tries, the_fields_of_a_request_decide_its_kind_and_class)
         case 4: GIVE (request, request, op, bytes_text ("restore")); break;
         }
         dispatch_prepare (&s_job, s_client, &s_prepared);
-        cr_expect (s_job.kind == kinds[i] && s_job.class == classes[i], "case %d", i);
-        cr_expect (s_job.strict == (i == 0) && s_job.plain == (i == 4), "case %d", i);
+        cr_expect (s_job.request.kind == kinds[i] && s_job.request.class == classes[i], "case %d",
+                   i);
+        cr_expect (s_job.request.strict == (i == 0) && s_job.request.plain == (i == 4), "case %d",
+                   i);
     }
 }
 
@@ -233,7 +235,7 @@ Test (failed_tries, only_a_service_skips_unresponsive_nodes_and_not_if_all_are)
     s_freeze (0);
     s_freeze (1);
     cr_expect_eq (s_time_out (), RETRY_NOW);
-    cr_expect_eq (s_job.asked, 1);
+    cr_expect_eq (s_job.pass.asked, 1);
 }
 
 Test (failed_tries, silence_of_most_nodes_means_a_lost_majority_unless_a_refusal_has_come)
@@ -256,7 +258,7 @@ Test (failed_tries, without_a_majority_a_strict_request_gets_no_second_pass_unle
         s_begin_service ("a b c");
         s_freeze (1);
         s_freeze (2);
-        s_job.strict = i > 0;
+        s_job.request.strict = i > 0;
         s_job.in_doubt = i == 2;
         model.now_ms += SLOW_MS;
         cr_expect_eq (s_refuse (CW_UNAVAILABLE), i == 1 ? RETRY_NEVER : RETRY_NOW, "case %d", i);
@@ -268,7 +270,7 @@ Test (failed_tries, a_slow_failure_counts_only_at_a_given_node)
     for (size_t link = 0; link < 2; link++) {
         s_begin ("a");
         s_add_member (true);
-        s_job.prefers_first_owner = true;
+        s_job.request.prefers_first_owner = true;
         s_try (link);
         model.now_ms += SLOW_MS;
         s_time_out ();
@@ -289,7 +291,7 @@ Test (failed_tries, a_pass_over_64_nodes_ends_with_the_last)
         s_try (i);
         cr_assert_eq (s_break (), i < 63 ? RETRY_NOW : RETRY_AFTER_PAUSE);
     }
-    cr_expect_eq (s_job.asked, 0);
+    cr_expect_eq (s_job.pass.asked, 0);
 }
 
 Test (failed_tries, after_many_tries_a_job_pauses_and_keeps_its_place_in_the_pass)
@@ -298,7 +300,7 @@ Test (failed_tries, after_many_tries_a_job_pauses_and_keeps_its_place_in_the_pas
     s_job.persists = true;
     s_job.tries = 100;
     cr_expect_eq (s_break (), RETRY_AFTER_PAUSE);
-    cr_expect_eq (s_job.asked, 1);
+    cr_expect_eq (s_job.pass.asked, 1);
 }
 
 Test (failed_tries, a_job_that_persists_ends_only_for_a_lasting_refusal)
@@ -315,11 +317,11 @@ Test (failed_tries, a_write_in_doubt_returns_only_to_a_node_that_responds)
 {
     for (int frozen = 0; frozen < 2; frozen++) {
         s_begin ("a b");
-        s_job.write = true;
+        s_job.request.write = true;
         if (frozen)
             s_freeze (0);
         cr_expect_eq (s_break (), RETRY_NOW);
-        cr_expect (s_job.in_doubt && s_job.repeats_at_node == !frozen);
+        cr_expect (s_job.in_doubt && s_job.try.repeats_at_node == !frozen);
     }
 }
 
@@ -327,8 +329,8 @@ Test (failed_tries, a_small_write_that_has_expired_at_a_busy_node_raises_its_mea
 {
     for (int i = 0; i < 3; i++) {
         s_begin ("a");
-        s_job.kind = i == 2 ? TRY_LARGE : TRY_PLAIN;
-        s_job.kept_until_ms = model.now_ms + 500;
+        s_job.request.kind = i == 2 ? TRY_LARGE : TRY_PLAIN;
+        s_job.try.kept_until_ms = model.now_ms + 500;
         model.now_ms += 600;
         s_refuse (i == 1 ? CW_UNAVAILABLE : CW_OVERLOADED);
         cr_expect_eq (s_client->links[0].health.outlier.mean_ms[0], i == 0 ? 600 : 0);
@@ -362,7 +364,7 @@ Test (failed_tries, any_member_stands_in_while_all_given_nodes_stop)
     for (size_t link = 1; link <= 3; link++) {
         cr_assert_eq (s_refuse_for (CW_UNAVAILABLE, REASON_ASK_ANOTHER), RETRY_NOW);
         s_try (link);
-        cr_expect_eq (s_job.spill.until_ms, model.now_ms + FAILOVER_CONNECT_MS);
+        cr_expect_eq (s_job.pass.spill.until_ms, model.now_ms + FAILOVER_CONNECT_MS);
         s_queue.connection_id = 1; /* It needs no greeting then, so the try has its whole time. */
         cr_expect_eq (s_held_expiry_ms (), model.now_ms + TIMEOUT_MS);
         model.now_ms += 10;
@@ -376,7 +378,7 @@ Test (failed_tries, the_wait_for_a_member_is_brief_only_after_unavailable_with_a
         s_begin ("a");
         size_t member = s_add_member (false);
         s_job.may_merge = i == 1 || i == 3;
-        s_job.is_turn_step = i == 2;
+        s_job.request.is_turn_step = i == 2;
         if (i == 3)
             cr_assert_eq (s_time_out (), RETRY_NOW);
         else
@@ -407,13 +409,13 @@ Test (failed_tries, a_member_uses_up_a_try_only_if_it_was_ready_and_gets_no_repe
     s_refuse (CW_UNAVAILABLE);
     s_try (member);
     cr_expect_eq (s_fail_to_connect (), RETRY_NOW);
-    cr_expect (s_job.spill.count == 0 && s_job.asked == 1 && s_state (member) == NODE_UP);
+    cr_expect (s_job.pass.spill.count == 0 && s_job.pass.asked == 1 && s_state (member) == NODE_UP);
     s_client->links[member].member.ready = true;
-    s_job.write = true;
+    s_job.request.write = true;
     cr_expect_eq (s_break (), RETRY_NOW);
-    cr_expect_eq (s_job.spill.count, 0);
+    cr_expect_eq (s_job.pass.spill.count, 0);
     cr_expect_eq (s_fail_to_connect (), RETRY_NEVER);
-    cr_expect_eq (s_job.spill.count, 1);
+    cr_expect_eq (s_job.pass.spill.count, 1);
 }
 
 Test (failed_tries, a_try_leaves_a_member_that_is_not_ready_if_it_fails_or_another_can_serve)
@@ -421,7 +423,7 @@ Test (failed_tries, a_try_leaves_a_member_that_is_not_ready_if_it_fails_or_anoth
     for (int frozen = 0; frozen < 2; frozen++) {
         s_begin ("a");
         s_try (s_add_member (false));
-        s_job.asked = frozen ? 1 : 0;
+        s_job.pass.asked = frozen ? 1 : 0;
         if (frozen)
             s_freeze (1);
         cr_expect_eq (s_held_expiry_ms (), 0);
@@ -461,11 +463,11 @@ Test (failed_tries, after_an_absence_a_member_gets_a_brief_wait)
         size_t member = s_add_member (true);
         node_health_observe (&s_client->links[0].health, SEEN_STALL, model.now_ms);
         cr_assert_eq (s_tell_absence (), RETRY_NOW);
-        cr_expect_eq (s_job.spill.until_ms, model.now_ms + DISPATCH_HURRIED_MS);
+        cr_expect_eq (s_job.pass.spill.until_ms, model.now_ms + DISPATCH_HURRIED_MS);
         s_try (member);
-        s_job.at_owner = at_owner;
+        s_job.try.at_owner = at_owner;
         cr_expect_eq (s_tell_absence (), RETRY_NEVER);
-        cr_expect_eq (s_job.spill.count, !at_owner);
+        cr_expect_eq (s_job.pass.spill.count, !at_owner);
     }
 }
 
@@ -478,10 +480,11 @@ Test (failed_tries, a_failure_at_an_owner_uses_up_no_try_at_a_given_node)
         s_add_member (true);
         s_try (i == 0 ? 1 : 0);
         s_job.members_end = 0;
-        s_job.at_owner = true;
-        s_job.prefers_first_owner = i != 1;
+        s_job.try.at_owner = true;
+        s_job.request.prefers_first_owner = i != 1;
         cr_expect_eq (s_refuse (CW_UNAVAILABLE), i == 2 ? RETRY_NEVER : RETRY_NOW, "case %d", i);
-        cr_expect (s_job.asked == (i == 2) && s_job.refusals == (i == 2) && s_job.avoids_owners);
+        cr_expect (s_job.pass.asked == (i == 2) && s_job.refusals == (i == 2) &&
+                   s_job.avoids_owners);
     }
 }
 
@@ -490,7 +493,7 @@ Test (failed_tries, an_owner_that_has_timed_out_must_answer_a_new_greeting)
     s_begin ("a");
     link_t *link = s_client->links;
     link->greeting_answered_on = link_connection_id (link);
-    s_job.at_owner = true;
+    s_job.try.at_owner = true;
     s_time_out ();
     cr_expect (!greeting_is_answered (link));
 }
@@ -499,7 +502,7 @@ Test (failed_tries, an_owner_without_a_connection_gets_a_short_wait_and_is_then_
 {
     s_begin ("a");
     s_try (s_add_member (false));
-    s_job.at_owner = true;
+    s_job.try.at_owner = true;
     cr_expect_eq (s_held_expiry_ms (), model.now_ms + 100);
     cr_expect_eq (s_fail_to_connect (), RETRY_NOW);
     cr_expect_eq (s_state (1), NODE_UNRESPONSIVE);
@@ -509,9 +512,9 @@ Test (failed_tries, an_owner_without_a_connection_gets_a_short_wait_and_is_then_
 Test (failed_tries, a_read_at_a_quiet_owner_is_hedged_sooner)
 {
     s_begin ("a b");
-    s_job.may_hedge = true;
+    s_job.try.watch = WATCH_HEDGE;
     cr_expect_eq (try_queue_hedge_ms (&s_job, s_client), model.now_ms + TRY_SILENT_MS);
-    s_job.at_owner = true;
+    s_job.try.at_owner = true;
     cr_expect_eq (try_queue_hedge_ms (&s_job, s_client), model.now_ms + TRY_SILENT_MS / 2);
 }
 
@@ -587,17 +590,17 @@ Test (failed_tries, an_unverified_link_is_left_sooner_if_another_is_given)
     for (int others = 0; others < 2; others++) {
         s_begin (others ? "a b" : "a");
         s_queue.unverified = true;
-        cr_expect_eq (s_held_expiry_ms () - model.now_ms, others ? 100 : s_job.limits.stuck_ms);
+        cr_expect_eq (s_held_expiry_ms () - model.now_ms, others ? 100 : s_job.try.limits.stuck_ms);
     }
 }
 
 Test (failed_tries, a_probed_try_is_stuck_only_if_its_node_answers_others_and_pings)
 {
     s_begin ("a");
-    s_job.is_probed = true;
+    s_job.try.watch = WATCH_PROBE;
     cr_expect_eq (s_flying_expiry_ms (), model.now_ms + TIMEOUT_MS);
-    s_client->links[0].watch.answered_id = s_job.id + 1;
-    cr_expect_eq (s_flying_expiry_ms (), model.now_ms + s_job.limits.stuck_ms);
+    s_client->links[0].watch.answered_id = s_job.try.id + 1;
+    cr_expect_eq (s_flying_expiry_ms (), model.now_ms + s_job.try.limits.stuck_ms);
     s_freeze (0);
     cr_expect_eq (s_flying_expiry_ms (), model.now_ms + TIMEOUT_MS);
 }
@@ -607,12 +610,13 @@ Test (failed_tries, only_a_service_watches_a_job_for_one_node)
     for (int service = 0; service < 2; service++) {
         (service ? s_begin_service : s_begin) ("a b");
         s_job.for_one_node = true;
+        s_job.state = DISPATCH_FLYING;
         TAILQ_INSERT_TAIL (&s_queue.flying, &s_job, queue);
         model.now_ms += TRY_SILENT_MS / 2;
         try_queue_watch (&s_queue, s_client->links, 1, s_client, model.now_ms, &(uint64_t){0});
         cr_expect_eq (s_client->links[0].ping.pending, service);
         s_freeze (0);
         s_client->links[1].watch.answered_id = s_client->id + 1;
-        cr_expect_eq (s_flying_expiry_ms (), service ? 0 : s_job.until_ms);
+        cr_expect_eq (s_flying_expiry_ms (), service ? 0 : s_job.try.until_ms);
     }
 }

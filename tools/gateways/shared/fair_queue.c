@@ -214,9 +214,10 @@ void fair_queue_take (fair_queue_t *self, const fair_entry_t *entry, const dispa
                                     .limit_ms = timeout_ms / LATE_SHARE,
                                     .flying = self->places[kind],
                                     .bytes = entry->bytes,
-                                    .write = job->write || job->prefers_first_owner};
+                                    .write =
+                                        job->request.write || job->request.prefers_first_owner};
     bool served = job->status == CW_OK || job->status == CW_NOT_FOUND;
-    bool needs_time = job->prefers_first_owner || window_places (1, entry->bytes) > 1;
+    bool needs_time = job->request.prefers_first_owner || window_places (1, entry->bytes) > 1;
     double size = window->size;
     if (job->status == CW_OVERLOADED)
         window_take (window, WINDOW_REFUSAL, &sample);
@@ -225,7 +226,8 @@ void fair_queue_take (fair_queue_t *self, const fair_entry_t *entry, const dispa
     else if (now_ms > began_ms + sample.limit_ms &&
              (job->status == CW_TIMEOUT || job->in_doubt || (served && !needs_time)))
         window_take (window, WINDOW_TIMEOUT, &sample);
-    else if (served && (job->write || kind == FLOW_SMALL)) /* A read proves no room for a write. */
+    else if (served &&
+             (job->request.write || kind == FLOW_SMALL)) /* A read proves no room for a write. */
         window_take (window, WINDOW_SUCCESS, &sample);
     if (kind != FLOW_SMALL && 2 * (double) sample.flying < size)
         window->size = MIN (window->size, MAX (size, s_first_places[kind]));

@@ -148,7 +148,7 @@ Test (fair_queue, a_short_time_out_of_one_user_does_not_shrink_the_window)
 
 Test (fair_queue, the_window_for_large_writes_grows_only_in_use_and_falls_to_one)
 {
-    const dispatch_t stored = {.timeout_ms = 3000, .status = CW_OK, .write = true};
+    const dispatch_t stored = {.timeout_ms = 3000, .status = CW_OK, .request.write = true};
     fair_queue_init (&s_queue, 4096, 3000);
     const fair_entry_t *first = s_add (1, 1, "k", MB);
     s_admit ();
