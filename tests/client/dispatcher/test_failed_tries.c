@@ -284,7 +284,7 @@ Test (failed_tries, a_pass_over_64_nodes_ends_with_the_last)
 {
     char endpoints[2 * 64 + 1] = "";
     for (int i = 0; i < 64; i++)
-        strcat (endpoints, "a ");
+        memcpy (endpoints + 2 * i, "a ", 2);
     s_begin (endpoints);
     s_job.persists = true;
     for (size_t i = 0; i < 64; i++) {
