@@ -23,7 +23,7 @@ typedef struct {
     uint32_t client;
     bytes_t reply; /* in RESP2; borrowed */
     bool ends;   /* If false, a write is under way, and the command gets `reply` after its `ok`. */
-    bool merged; /* With `ends`: the command has had a second try, without a majority. */
+    bool merged; /* With `ends`: the command was downgraded, for lack of a majority. */
     bool catching_up; /* With `ends`: it counts as merged, because its owners are catching up. */
 } gateway_news_t;
 

@@ -295,7 +295,7 @@ static void s_start (sim_gateway_t *gateway, const char *endpoints)
     service->cluster.value_bytes = LIMIT_VALUE_BYTES;
     service->no_merge = options_given (&self->options, "--no-merge");
     service->slow_log.min_us = UINT64_MAX;
-    service->began_ms = service->woke_ms = self->loop.pass_ms = clock_now_ms ();
+    service->began_ms = service->standstill_end_ms = self->loop.pass_ms = clock_now_ms ();
     STAILQ_INIT (&service->woken);
     TAILQ_INIT (&service->pings);
     service->multiplexer = multiplexer_new (&self->options, false);

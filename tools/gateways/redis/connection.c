@@ -18,8 +18,10 @@
 #include "tools/gateways/redis/sentinel/subscriptions.h"
 #include "tools/gateways/shared/listener.h"
 
-#define INPUT_BYTES 65536u    /* max input that is read ahead of the parser */
-#define STALL_MS_BYTES 16384u /* Each ms in which a client takes no reply adds this to the max. */
+/*  The max of input that is read ahead of the parser. It also limits the unsent replies of a
+ *  subscriber, and those of a connection before AUTH. */
+#define INPUT_BYTES 65536u
+#define INPUT_BYTES_PER_STALLED_MS 16384u /* added to INPUT_BYTES: s_has_room_for_input */
 /*  While a connection's jobs hold so many bytes of requests, no further command is parsed. */
 #define RUNNING_BYTES (4u << 20)
 #define FIRST_WINDOW_COUNT 16u /* jobs that a new connection may run at once */
@@ -30,9 +32,9 @@
 #define AUTH_REQUEST_BYTES 2048u
 #define SMALL_REQUEST_BYTES 4096u /* Requests up to this size need no read permit (connection.h). */
 #define PERMITS_COUNT 16u
-#define PERMIT_MS 1000u     /* A permit ends after this silence, unless the nodes are at work. */
-#define PERMIT_MS_BYTES 16u /* So many bytes of input prolong a permit by 1 ms. */
-#define PIPELINE_BYTES 512u /* So much input behind a running command counts as a pipeline. */
+#define PERMIT_MS 1000u         /* A permit ends after this silence, unless a command runs. */
+#define BYTES_PER_PERMIT_MS 16u /* So many bytes of input prolong a permit by 1 ms. */
+#define PIPELINE_BYTES 512u     /* So much input behind a running command counts as a pipeline. */
 #define STANDSTILL_MIN_MS (2 * CONNECTION_TICK_MS)
 #define LINGER_S 5
 #define EVICTION_LOG_MS 1000u /* min time between two log lines about evictions */
@@ -42,7 +44,7 @@
 typedef enum {
     SOCKET_OPEN,
     SOCKET_INPUT_ENDED, /* The client has sent its last byte, and may still read replies. */
-    SOCKET_CLOSED,      /* `socket` is NULL, and replies are dropped. */
+    SOCKET_CLOSED,      /* `stream` is NULL, and replies are dropped. */
 } socket_state_t;
 
 typedef struct connection {
@@ -50,10 +52,10 @@ typedef struct connection {
     connections_t *connections;
     LIST_ENTRY (connection) link;
     queue_entry_t queue_entry; /* in one of the three queues of `connections`, or in none */
-    uint64_t permit_until_ms;  /* 0: a reply has ended its read permit */
+    uint64_t permit_until_ms;  /* 0: it has no read permit, or a reply has ended it */
     socket_state_t socket_state;
-    struct bufferevent *socket;
-    struct event *reader; /* reads directly, bypassing `socket`; see s_update_reading */
+    struct bufferevent *stream;
+    struct event *reader; /* reads directly, bypassing `stream`; see s_update_reading */
     struct evbuffer *input, *replies;
     resp_parser_t parser;
     job_t *next_job;            /* It is parsed, and waits to be started. */
@@ -73,7 +75,7 @@ typedef struct connection {
 static void s_enter (connection_t *self, socket_state_t state)
 {
     assert (state > self->socket_state);
-    assert ((state == SOCKET_CLOSED) == (self->socket == NULL));
+    assert ((state == SOCKET_CLOSED) == (self->stream == NULL));
     self->socket_state = state;
 }
 
@@ -95,8 +97,8 @@ static void s_close_socket (connection_t *self)
     if (self->socket_state == SOCKET_CLOSED)
         return;
     event_free (self->reader);
-    bufferevent_free (self->socket);
-    self->socket = NULL;
+    bufferevent_free (self->stream);
+    self->stream = NULL;
     self->caller.socket = -1;
     s_enter (self, SOCKET_CLOSED);
 }
@@ -124,8 +126,8 @@ static void s_account (connection_t *self)
 {
     caller_t *caller = &self->caller;
     caller->unsent_bytes = evbuffer_get_length (self->replies);
-    if (self->socket)
-        caller->unsent_bytes += evbuffer_get_length (bufferevent_get_output (self->socket));
+    if (self->stream)
+        caller->unsent_bytes += evbuffer_get_length (bufferevent_get_output (self->stream));
     *self->held_total -= self->held_bytes;
     if (!caller->before_auth)
         self->held_total = &caller->service->figures.held_bytes;
@@ -142,16 +144,24 @@ static void s_account (connection_t *self)
 static bool s_is_due_to_close (const connection_t *self)
 {
     const caller_t *caller = &self->caller;
-    uint64_t stop_ms = caller->service->stopping_since_ms, now_ms = self->connections->pass_ms;
+    uint64_t now_ms = self->connections->pass_ms;
+    uint64_t closing_since_ms = caller->service->stopping_since_ms;
     if (self->dismissed_ms > 0 && !caller->is_peer)
-        stop_ms = self->dismissed_ms;
-    if (stop_ms == 0 || caller->on_sentinel_port)
-        return stop_ms > 0 || (caller->close_at_ms > 0 && now_ms >= caller->close_at_ms);
-    bool waits = self->job_count > 0 || evbuffer_get_length (self->input) > 0;
-    if (caller->multi || caller->watched.tagged || resp_parser_is_midway (&self->parser) ||
-        (!self->has_replied && self->job_count == 0))
-        return !waits && now_ms >= self->active_ms + LISTENER_DUE_MS;
-    return now_ms >= (waits ? stop_ms : MIN (stop_ms, self->active_ms)) + LISTENER_GRACE_MS;
+        closing_since_ms = self->dismissed_ms;
+    if (closing_since_ms == 0)
+        return caller->close_at_ms > 0 && now_ms >= caller->close_at_ms;
+    if (caller->on_sentinel_port)
+        return true;
+    bool has_work = self->job_count > 0 || evbuffer_get_length (self->input) > 0;
+    bool is_new = !self->has_replied && self->job_count == 0;
+    bool is_midway =
+        caller->multi || caller->watched.has_tag || resp_parser_is_midway (&self->parser);
+    if (is_new || is_midway) /* More input is due from its client. */
+        return !has_work && now_ms >= self->active_ms + LISTENER_DUE_MS;
+    if (has_work)
+        return now_ms >= closing_since_ms + LISTENER_GRACE_MS;
+    /* The time for which it has been idle counts toward its grace period. */
+    return now_ms >= MIN (closing_since_ms, self->active_ms) + LISTENER_GRACE_MS;
 }
 
 /*  The next command's job, or NULL if it is incomplete. */
@@ -159,8 +169,8 @@ static job_t *s_parse (connection_t *self)
 {
     caller_t *caller = &self->caller;
     words_t words = {0};
-    if (self->parser.before_auth && !caller->before_auth && self->socket)
-        bufferevent_set_timeouts (self->socket, NULL, NULL);
+    if (self->parser.before_auth && !caller->before_auth && self->stream)
+        bufferevent_set_timeouts (self->stream, NULL, NULL);
     self->parser.before_auth = caller->before_auth;
     while (words.count == 0 && !self->parser.error) {
         struct evbuffer_iovec part;
@@ -206,9 +216,9 @@ static bool s_step (connection_t *self)
 {
     caller_t *caller = &self->caller;
     job_t *job = TAILQ_FIRST (&caller->jobs);
-    if (job && job->state == JOB_DONE && caller->script_writes == 0) {
+    if (job && job->state == JOB_DONE && caller->script_uploads == 0) {
         const buffer_t *reply = &job->action.reply.buffer;
-        if (self->socket && evbuffer_add (self->replies, reply->data, reply->size))
+        if (self->stream && evbuffer_add (self->replies, reply->data, reply->size))
             s_close_socket (self);
         caller->service->figures.commands++;
         uint64_t took_us = clock_now_us () - job->command.began_us;
@@ -228,7 +238,7 @@ static bool s_step (connection_t *self)
         caller_close_after_reply (caller);
     if (!self->next_job && s_has_room (self) && caller_has_time (caller))
         self->next_job = s_parse (self);
-    if (!self->next_job || (self->next_job->command.exclusive && job) || caller->script_reads > 0)
+    if (!self->next_job || (self->next_job->command.exclusive && job) || caller->script_fetches > 0)
         return false;
     TAILQ_INSERT_TAIL (&caller->jobs, self->next_job, sibling);
     self->job_count++;
@@ -257,9 +267,9 @@ static void s_write (struct evbuffer *replies, int socket)
 /*  A direct write saves two calls of epoll_ctl. libevent handles the rest, and any error. */
 static void s_flush (connection_t *self)
 {
-    struct evbuffer *output = self->socket ? bufferevent_get_output (self->socket) : NULL;
+    struct evbuffer *output = self->stream ? bufferevent_get_output (self->stream) : NULL;
     if (output && !self->connections->tls && evbuffer_get_length (output) == 0)
-        s_write (self->replies, bufferevent_getfd (self->socket));
+        s_write (self->replies, bufferevent_getfd (self->stream));
     if (output)
         evbuffer_add_buffer (output, self->replies);
     else
@@ -282,7 +292,7 @@ static bool s_has_room_for_input (const connection_t *self)
     struct tcp_info info = {0};
     if (bytes >= INPUT_BYTES && s_is_blocked_on_output (&self->caller))
         getsockopt (self->caller.socket, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof info});
-    return bytes < INPUT_BYTES + (uint64_t) info.tcpi_last_data_sent * STALL_MS_BYTES;
+    return bytes < INPUT_BYTES + (uint64_t) info.tcpi_last_data_sent * INPUT_BYTES_PER_STALLED_MS;
 }
 
 /*  Starts or stops reading from the socket, and queues the connection if it needs a read permit. */
@@ -298,7 +308,7 @@ static void s_update_reading (connection_t *self)
                                                   ? &all->awaiting_permit
                                                   : NULL);
     reads = reads && self->queue_entry.queue != &all->awaiting_permit;
-    if (!self->socket)
+    if (!self->stream)
         return;
     /* A bufferevent needs two system calls for each read, so it is used only for TLS or
      * time-outs. */
@@ -308,20 +318,20 @@ static void s_update_reading (connection_t *self)
     else
         event_del (self->reader);
     reads = reads && !direct;
-    if (reads != ((bufferevent_get_enabled (self->socket) & EV_READ) != 0))
-        (reads ? bufferevent_enable : bufferevent_disable) (self->socket, EV_READ);
+    if (reads != ((bufferevent_get_enabled (self->stream) & EV_READ) != 0))
+        (reads ? bufferevent_enable : bufferevent_disable) (self->stream, EV_READ);
 }
 
 /*  A close with unread input would reset the connection, and the client could miss the last reply.
  *  Returns whether to wait for the client's end. */
 static bool s_linger (connection_t *self)
 {
-    if (self->caller.state == CALLER_CLOSING && self->socket) {
+    if (self->caller.state == CALLER_CLOSING && self->stream) {
         caller_begin_linger (&self->caller);
         if (self->connections->tls)
-            SSL_shutdown (bufferevent_openssl_get_ssl (self->socket));
-        shutdown (bufferevent_getfd (self->socket), SHUT_WR);
-        bufferevent_set_timeouts (self->socket, &(struct timeval){.tv_sec = LINGER_S}, NULL);
+            SSL_shutdown (bufferevent_openssl_get_ssl (self->stream));
+        shutdown (bufferevent_getfd (self->stream), SHUT_WR);
+        bufferevent_set_timeouts (self->stream, &(struct timeval){.tv_sec = LINGER_S}, NULL);
         self->linger_until_ms = clock_now_ms () + LINGER_S * 1000;
     }
     return self->socket_state == SOCKET_OPEN &&
@@ -352,7 +362,7 @@ static uint64_t s_arrival_ms (const connection_t *self)
     const service_t *service = self->caller.service;
     uint64_t now_ms = self->connections->pass_ms;
     struct tcp_info info = {0};
-    if (now_ms < service->woke_ms + (uint64_t) service->options->timeout_ms)
+    if (now_ms < service->standstill_end_ms + (uint64_t) service->options->timeout_ms)
         getsockopt (self->caller.socket, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof info});
     return now_ms - MIN (info.tcpi_last_data_recv, now_ms - 1);
 }
@@ -386,7 +396,7 @@ static bool s_work (connection_t *self)
             break;
         s_flush (self);
     }
-    if (caller->before_auth && self->socket && self->held_bytes > AUTH_REQUEST_BYTES &&
+    if (caller->before_auth && self->stream && self->held_bytes > AUTH_REQUEST_BYTES &&
         *self->held_total > BEFORE_AUTH_BYTES) {
         caller->service->figures.evicted++;
         s_abort (self);
@@ -410,16 +420,16 @@ static void s_note_input (connection_t *self, size_t bytes)
         bytes >= SMALL_REQUEST_BYTES && recv (self->caller.socket, &(char){0}, 1, MSG_PEEK) > 0;
     if (self->permit_until_ms > 0) {
         uint64_t now_ms = clock_now_ms (), from_ms = MAX (self->permit_until_ms, now_ms);
-        self->permit_until_ms = MIN (from_ms + bytes / PERMIT_MS_BYTES, now_ms + PERMIT_MS);
+        self->permit_until_ms = MIN (from_ms + bytes / BYTES_PER_PERMIT_MS, now_ms + PERMIT_MS);
     }
     caller_wake (&self->caller);
 }
 
-static void s_on_read (struct bufferevent *socket, void *argument)
+static void s_on_read (struct bufferevent *stream, void *argument)
 {
     connection_t *self = argument;
-    s_note_input (self, evbuffer_get_length (bufferevent_get_input (socket)));
-    bufferevent_read_buffer (socket, self->input);
+    s_note_input (self, evbuffer_get_length (bufferevent_get_input (stream)));
+    bufferevent_read_buffer (stream, self->input);
 }
 
 static void s_on_readable (evutil_socket_t socket, short what, void *argument)
@@ -436,17 +446,17 @@ static void s_on_readable (evutil_socket_t socket, short what, void *argument)
     s_note_input (self, size > 0 ? (size_t) size : 0);
 }
 
-static void s_on_written (struct bufferevent *socket, void *argument)
+static void s_on_written (struct bufferevent *stream, void *argument)
 {
-    (void) socket;
+    (void) stream;
     caller_wake (argument);
 }
 
 /*  Commands that have arrived are carried out in any case, as in Redis. */
-static void s_on_event (struct bufferevent *socket, short what, void *argument)
+static void s_on_event (struct bufferevent *stream, short what, void *argument)
 {
     connection_t *self = argument;
-    s_on_read (socket, self);
+    s_on_read (stream, self);
     if (what == (BEV_EVENT_EOF | BEV_EVENT_READING) && !self->connections->tls)
         s_note_end_of_input (self);
     else if (what != BEV_EVENT_CONNECTED)
@@ -491,7 +501,7 @@ void connections_accept (connections_t *self, int socket, bool on_sentinel_port)
                                  .opened_ms = clock_now_ms (),
                                  .active_ms = clock_now_ms (),
                                  .held_total = &self->before_auth_bytes,
-                                 .socket = wrapped,
+                                 .stream = wrapped,
                                  .input = evbuffer_new (),
                                  .replies = evbuffer_new ()};
     connection->reader =
@@ -534,7 +544,7 @@ static bool s_evict (connections_t *self)
     connection_t *largest = NULL;
     size_t max = 0, sum = 0;
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link)) {
-        if ((!one->socket && !s_is_serving (one)) || one->caller.before_auth)
+        if ((!one->stream && !s_is_serving (one)) || one->caller.before_auth)
             continue;
         size_t bytes = one->held_bytes + one->caller.request_bytes + one->caller.reply_bytes;
         sum += bytes;
@@ -551,8 +561,8 @@ static bool s_evict (connections_t *self)
     return true;
 }
 
-/*  A read permit ends with a reply, or when its client stops sending. Permits of a fixed time would
- *  leave all requests half read. */
+/*  A read permit ends with a reply, or when its client stops sending. A permit of a fixed time
+ *  could end in the middle of a request, and then no memory would be freed. */
 static void s_grant_permits (connections_t *self)
 {
     uint64_t now_ms = clock_now_ms ();
@@ -610,7 +620,7 @@ void connections_begin_pass (connections_t *self)
     uint64_t now_ms = clock_now_ms (), timeout_ms = (uint64_t) service->options->timeout_ms;
     if (now_ms >
         self->pass_ms + (service->sentinel ? JOB_FAILOVER_MS : MAX (timeout_ms, STANDSTILL_MIN_MS)))
-        service->woke_ms = now_ms;
+        service->standstill_end_ms = now_ms;
     self->pass_ms = now_ms;
 }
 
@@ -621,7 +631,7 @@ void connections_tend (connections_t *self)
             caller_wake (&one->caller);
 }
 
-void connections_send_away (connections_t *self)
+void connections_close_for_failover (connections_t *self)
 {
     uint64_t now_ms = clock_now_ms ();
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link))
@@ -656,7 +666,7 @@ void connections_publish (connections_t *self, const char *channel, const char *
     }
 }
 
-void connections_close (connections_t *self)
+void connections_abort_all (connections_t *self)
 {
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link))
         s_abort (one);

@@ -47,13 +47,13 @@ void connections_work (connections_t *self);
 void connections_tend (connections_t *self);
 /*  Closes the connections of the Sentinel's port at once, and the others when their replies are
  *  sent, so that clients ask another Sentinel. A new one has a moment for PING or INFO. */
-void connections_send_away (connections_t *self);
+void connections_close_for_failover (connections_t *self);
 /*  Ends the present connections of the data port as a stop does: after what they have begun. Those
  *  of the group's other gateways stay, as their end would mean that this one is down. */
 void connections_dismiss (connections_t *self);
 /*  Sends an event to the connections that have subscribed to it. */
 void connections_publish (connections_t *self, const char *channel, const char *text);
 /*  Closes all sockets. Each connection ends with its jobs. */
-void connections_close (connections_t *self);
+void connections_abort_all (connections_t *self);
 
 #endif

@@ -178,7 +178,7 @@ static void s_begin_multi (caller_t *caller, resp_t *reply)
     caller->multi = job_new (caller, &s_transaction[EXEC], (words_t){0});
     multi_t *multi = caller->multi->verb_state = memory_new (1, sizeof *multi);
     multi->database = caller->database;
-    multi->guarded = caller->watched.tagged;
+    multi->guarded = caller->watched.has_tag;
     resp_status (reply, "OK");
 }
 
@@ -197,7 +197,7 @@ static job_t *s_end_multi (caller_t *caller, job_t *job, bool executes)
     else if (multi->spoiled)
         resp_error (reply, "EXECABORT Transaction discarded because %s",
                     multi->refusal ? multi->refusal : "of previous errors.");
-    else if (multi->guarded && !caller->watched.tagged)
+    else if (multi->guarded && !caller->watched.has_tag)
         resp_null_array (reply);
     else {
         if (multi->several)
@@ -294,7 +294,7 @@ static bool s_check_rights (const caller_t *caller, unsigned database, action_t 
 static bool s_is_conditional (const caller_t *caller, const action_t *action)
 {
     const bytes_t *key;
-    for (size_t i = 0; caller->watched.tagged && (key = action_key (action, i)); i++)
+    for (size_t i = 0; caller->watched.has_tag && (key = action_key (action, i)); i++)
         if (watched_key_is (&caller->watched, caller->database, *key))
             return true;
     return action_is_conditional (action) &&

@@ -102,7 +102,7 @@ static void s_on_signal (int signals, short what, void *argument)
         return;
     s_stop_accepting (self);
     if (self->service.stopping_since_ms > 0)
-        connections_close (&self->connections);
+        connections_abort_all (&self->connections);
     else
         self->service.stopping_since_ms = clock_now_ms ();
     event_add (self->events[ON_TICK], &(struct timeval){.tv_usec = END_LOOK_MS * 1000});
@@ -175,7 +175,7 @@ static void s_step_down (redis_server_t *self)
         command_say ("clients are served again");
     self->away = away;
     if (away)
-        connections_send_away (&self->connections);
+        connections_close_for_failover (&self->connections);
     if (service->group)
         sentinel_group_tend (service->group);
 }
@@ -225,7 +225,7 @@ static void s_on_tick (int descriptor, short what, void *argument)
     s_step_down (self);
     uint64_t ends_ms = self->service.stopping_since_ms;
     if (ends_ms > 0 && clock_now_ms () >= ends_ms + FINISH_MS)
-        connections_close (&self->connections);
+        connections_abort_all (&self->connections);
     else
         connections_tend (&self->connections);
 }
@@ -438,7 +438,7 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
     service->max_wait_ms = options_number (options, "--max-wait");
     service->slow_log.min_us = 1000 * (uint64_t) options_number (options, "--slowlog");
     /* Commands may have waited in an inherited socket, as they do while a gateway stands still. */
-    self->connections.pass_ms = service->woke_ms = clock_now_ms ();
+    self->connections.pass_ms = service->standstill_end_ms = clock_now_ms ();
     multiplexer_learn (self->multiplexer);
     poll (&(struct pollfd){cluster_monitor_descriptor (self->monitor.cluster), POLLIN, 0}, 1,
           FACTS_MS);

@@ -78,7 +78,7 @@ static errand_t *s_load (caller_t *caller, size_t *open, cached_script_t *script
 
 void shared_scripts_load (caller_t *caller, cached_script_t *script)
 {
-    s_load (caller, &caller->script_writes, script);
+    s_load (caller, &caller->script_uploads, script);
 }
 
 void shared_scripts_renew (caller_t *caller, cached_script_t *script)
@@ -96,7 +96,7 @@ void shared_scripts_renew (caller_t *caller, cached_script_t *script)
 
 void shared_scripts_flush (caller_t *caller)
 {
-    errand_t *self = s_new (caller, &caller->script_writes, "flush", 0);
+    errand_t *self = s_new (caller, &caller->script_uploads, "flush", 0);
     if (self)
         s_send (self);
 }
@@ -135,7 +135,7 @@ void shared_scripts_fetch (caller_t *caller, const bytes_t *digests, size_t coun
     for (size_t i = 0; i < count; i++) {
         if (script_cache_find (&caller->service->scripts, digests[i]) || !s_is_digest (digests[i]))
             continue;
-        self = self ? self : s_new (caller, &caller->script_reads, "get", count - i);
+        self = self ? self : s_new (caller, &caller->script_fetches, "get", count - i);
         if (!self)
             return;
         memcpy (self->digests[self->count++].text, digests[i].data, digests[i].size);

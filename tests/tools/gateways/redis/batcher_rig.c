@@ -396,7 +396,7 @@ static bool s_step (const char *step)
     else if (!strcmp (step, "regions"))
         s_rig.service.cluster.multi_region = true;
     else if (!strcmp (step, "sends away"))
-        connections_send_away (&s_rig.connections);
+        connections_close_for_failover (&s_rig.connections);
     else if (!strcmp (step, "publishes"))
         connections_publish (&s_rig.connections, "c", "event");
     else if (!strcmp (step, "users")) {
@@ -437,7 +437,7 @@ static void s_end (void)
 {
     for (size_t i = 0; i < CLIENTS_COUNT; i++)
         s_leave (&s_rig.clients[i]);
-    connections_close (&s_rig.connections);
+    connections_abort_all (&s_rig.connections);
     while (s_rig.service.figures.connections > 0 || s_rig.service.turn_steps > 0) {
         while (s_rig.open_count > 0)
             s_answer (s_take (0), "no_node");

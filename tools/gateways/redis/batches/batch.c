@@ -8,9 +8,9 @@
 #include "lazy_renewal.h"
 #include "key_turn.h"
 
-#define RUN_MS 10u       /* After this time, a batch takes no further command or EXEC. */
-#define UNIT_CPU_MS 250u /* a batch that computes longer is refused, as it holds up all clients */
-#define SHORT_COUNT 16u  /* A batch with fewer jobs and no script is not timed. */
+#define RUN_MS 10u        /* After this time, a batch takes no further command or EXEC. */
+#define BATCH_CPU_MS 250u /* a batch that computes longer is refused, as it holds up all clients */
+#define SHORT_COUNT 16u   /* A batch with fewer jobs and no script is not timed. */
 
 job_t *batch_first_job (const batch_t *self)
 {
@@ -30,21 +30,21 @@ bool batch_may_run (const job_t *job)
     return !over;
 }
 
-/*  Returns true if the batch has used UNIT_CPU_MS since the first call with `starts`. */
+/*  Returns true if the batch has used BATCH_CPU_MS since the first call with `starts`. */
 static bool s_is_overlong (cpu_meter_t *meter, bool starts)
 {
     if (meter->read_us > 0)
-        cpu_meter_poll (meter, UNIT_CPU_MS);
+        cpu_meter_poll (meter, BATCH_CPU_MS);
     else if (starts)
         cpu_meter_start (meter);
-    return cpu_meter_exceeds (meter, UNIT_CPU_MS);
+    return cpu_meter_exceeds (meter, BATCH_CPU_MS);
 }
 
 bool batch_take_jobs (batch_t *self, key_copy_t *copy)
 {
     job_queue_t *queue = self->queue;
     const job_t *root = NULL;
-    size_t units = 0, reply_bytes = 0;
+    size_t groups = 0, reply_bytes = 0;
     uint64_t until_ms = self->job_count > 1 && copy ? clock_now_ms () + RUN_MS : UINT64_MAX;
     cpu_meter_t meter = {0};
     bool runs = false;
@@ -53,14 +53,14 @@ bool batch_take_jobs (batch_t *self, key_copy_t *copy)
         job_t *job = next;
         next = TAILQ_NEXT (job, waiting);
         if (job->root != root) {
-            if (units == queue->max_units || caller_is_over (job->caller, reply_bytes) ||
-                (units > 0 && (job->on_key.reserves_key || clock_now_ms () > until_ms)) ||
+            if (groups == queue->max_command_groups || caller_is_over (job->caller, reply_bytes) ||
+                (groups > 0 && (job->on_key.reserves_key || clock_now_ms () > until_ms)) ||
                 (copy && copy->changes > 0 && job->action.verb->takes_tag))
                 break;
             root = job->root;
             runs = batch_may_run (job);
-            units += runs;
-            /* A read that was sent before this unit may have failed while it waited. */
+            groups += runs;
+            /* A read that was sent before this group may have failed while it waited. */
             if (!root->command.exclusive)
                 job->root->action.stopped = session_guard_forbids (root);
         }
@@ -83,16 +83,16 @@ bool batch_take_jobs (batch_t *self, key_copy_t *copy)
 
 size_t batch_put_back (batch_t *self)
 {
-    size_t units = 0;
+    size_t groups = 0;
     const job_t *root = NULL;
     for (job_t *job; (job = TAILQ_LAST (&self->taken, job_list)); root = job->root) {
-        units += job->root != root;
+        groups += job->root != root;
         job_forget_run (job);
         job_set_aborted (job, false);
         TAILQ_REMOVE (&self->taken, job, waiting);
         TAILQ_INSERT_HEAD (&self->queue->waiting, job, waiting);
     }
-    return units;
+    return groups;
 }
 
 void batch_note_maybe_stored (batch_t *self)
@@ -102,7 +102,7 @@ void batch_note_maybe_stored (batch_t *self)
             job_note_maybe_stored (job);
 }
 
-bool batch_has_several_units (const batch_t *self)
+bool batch_has_several_command_groups (const batch_t *self)
 {
     return TAILQ_FIRST (&self->taken)->root != TAILQ_LAST (&self->taken, job_list)->root;
 }
@@ -111,7 +111,7 @@ void batch_finish_jobs (batch_t *self, const job_t *root)
 {
     for (job_t *job; (job = TAILQ_FIRST (&self->taken)) && job->root != root;) {
         TAILQ_REMOVE (&self->taken, job, waiting);
-        if ((self->method == METHOD_MERGING || job->on_key.second_try) && !job->queue->relaxed)
+        if ((self->method == METHOD_MERGING || job->on_key.downgraded) && !job->queue->relaxed)
             job_note_merged (job);
         if (self->catching_up)
             job_note_catching_up (job);
@@ -173,7 +173,7 @@ void batch_end (batch_t *self)
         queue->repeats = 0;
         queue->defeated_ms = self->bypasses_turn ? queue->defeated_ms : 0;
         queue->folds_counter = queue->unreadable = false;
-        queue->max_units = MIN (2 * queue->max_units, UNITS_COUNT);
+        queue->max_command_groups = MIN (2 * queue->max_command_groups, COMMAND_GROUPS_COUNT);
     }
     key_turn_note_batch_end (queue);
     batch_finish_jobs (self, NULL);

@@ -1,8 +1,8 @@
 /*  batch.h - the jobs that share one read and one write of a key, and what becomes of them.
  *  batcher.c sends the requests.
  *
- *  The jobs of one root that follow each other are a *unit*: one command, or what one MULTI does
- *  to the key. No batch splits a unit.
+ *  The jobs of one root that follow each other are a *command group*: one command, or what one
+ *  MULTI does to the key. No batch splits such a group.
  */
 #ifndef CARTWHEEL_BATCH_H
 #define CARTWHEEL_BATCH_H
@@ -13,7 +13,7 @@
 
 typedef struct {
     order_t order;                     /* the present request to the nodes */
-    void (*on_reply) (order_t *order); /* takes the outcome of that request */
+    void (*on_reply) (order_t *order); /* handles the outcome of that request */
     concurrency_limit_request_t first_request;
     job_queue_t *queue;
     request_t request;
@@ -26,12 +26,12 @@ typedef struct {
     absence_level_t absence; /* How far `read` is trusted without its quorum; 0: fully. */
     bool reads_one_node;     /* See doubtful_read.h. */
     key_details_t details;
-    bool reads_details; /* A second read fetches the key's whole state, for `details`. */
+    bool reads_details; /* A second read fetches the key's raw state, for `details`. */
     bool catching_up;   /* A reply has said that the key's owners are catching up. */
     bool bypasses_turn; /* It has begun while the key waited for its turn. */
     fast_path_t fast_path;
-    bool reads_whole_key;    /* A narrow read was refused, or is not enough. */
-    bool may_spare_renewals; /* See lazy_renewal.h. */
+    bool reads_all_items;   /* A narrow read was refused, or is not enough. */
+    bool may_skip_renewals; /* See lazy_renewal.h. */
     key_copy_t copy;
     job_list_t taken; /* the jobs that have run */
     uint8_t put_id[CW_PUT_ID_BYTES];
@@ -45,12 +45,12 @@ bool batch_may_run (const job_t *job);
  *  so are the later ones of its connection, because the sums of replies only grow here. Returns
  *  whether all taken jobs have run. */
 bool batch_take_jobs (batch_t *self, key_copy_t *copy);
-/*  Lets the taken jobs wait again, before all others. Returns the number of their units. */
+/*  Lets the taken jobs wait again, before all others. Returns their command groups. */
 size_t batch_put_back (batch_t *self);
 /*  Notes in the taken jobs that their changes may be stored, whatever becomes of the batch. */
 void batch_note_maybe_stored (batch_t *self);
-bool batch_has_several_units (const batch_t *self);
-/*  Finishes the taken jobs up to the unit of `root`; NULL: all. */
+bool batch_has_several_command_groups (const batch_t *self);
+/*  Finishes the taken jobs up to the command group of `root`; NULL: all. */
 void batch_finish_jobs (batch_t *self, const job_t *root);
 /*  Tells the jobs how long they have waited for the request that has just ended (slow_log.h). */
 void batch_note_wait (const batch_t *self);

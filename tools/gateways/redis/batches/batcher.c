@@ -1,7 +1,7 @@
 /*  batcher.c - the state machine of a batch: it reads a key, runs the key's waiting jobs on a copy,
  *  and writes the difference in one request. The jobs come from the key's queue (job_queue.h).
  *
- *  A plain batch goes from batcher_send through s_start_batch, s_read and s_run to s_write. Its
+ *  A typical batch goes from batcher_send through s_start_batch, s_read and s_run to s_write. Its
  *  queue is `busy`, and it awaits exactly one reply:
  *
  *      state     request  reply goes to     what holds
@@ -30,10 +30,12 @@
 #include "key_turn.h"
 #include "fast_path.h"
 
-#define REPEATS_COUNT 8u /* max repeats of a batch after REFUSAL_OVERTAKEN */
-#define LAST_TRY_MS 500  /* A request gets so much time even if a job's wait is nearly over. */
+#define REPEATS_COUNT 8u   /* max repeats of a batch after FAILURE_KEY_CHANGED */
+#define REQUEST_MIN_MS 500 /* A request gets so much time even if a job's wait is nearly over. */
 
 /* ---- requests ---- */
+
+/*  A request to the nodes is an order_t (multiplexer.h), whose `job` is that of the dispatcher. */
 
 /*  Accounts for any request that has ended, and calls the handler of the batch's state. */
 static void s_on_reply (order_t *order)
@@ -95,7 +97,7 @@ static void s_send (batch_t *self, cw_op_t op, void (*done) (order_t *))
 {
     batcher_t *batcher = self->queue->batcher;
     int timeout_ms = MAX ((int) lanes_timeout_ms (batch_first_job (self)),
-                          MIN (batcher->service->options->timeout_ms, LAST_TRY_MS));
+                          MIN (batcher->service->options->timeout_ms, REQUEST_MIN_MS));
     GIVE (request, &self->request, key, self->queue->key);
     if (op == CW_GET)
         ordering_describe_read (self, &self->request);
@@ -108,7 +110,7 @@ static void s_send (batch_t *self, cw_op_t op, void (*done) (order_t *))
         (cw_call_t){.op = op, .options = {.timeout_ms = timeout_ms, .put_id = self->put_id}};
     self->order.request = &self->request;
     self->order.before_write = op == CW_GET && doubtful_read_is_allowed (self);
-    self->order.may_merge = ordering_may_merge (self);
+    self->order.may_merge = ordering_may_downgrade (self);
     if (!self->on_reply) { /* Only a batch's first request counts for the limit. */
         self->first_request.lane = lanes_lane (self->queue);
         self->first_request.kind = op != CW_GET            ? CONCURRENCY_LIMIT_WRITE
@@ -136,7 +138,7 @@ static void s_repeat (batch_t *self)
     batch_end (self);
 }
 
-/*  The nodes are overloaded, and have stored nothing. The jobs wait again, and do not merge. */
+/*  The nodes are overloaded, and have stored nothing. The jobs wait, and are not downgraded. */
 static void s_on_overload (batch_t *self)
 {
     batch_put_back (self);
@@ -151,20 +153,26 @@ static void s_on_stall (batch_t *self)
     s_repeat (self);
 }
 
+/*  Returns the cluster's time minus that of this machine's clock, as of the decided read. */
+static uint64_t s_clock_offset_ms (const batch_t *self)
+{
+    return self->read.now - self->read_ms;
+}
+
 /*  A *defeat* is a failed compare-and-swap: another writer came between the read and the write.
- *  Until the time-out, the jobs run again in a new batch, which reads anew. See REFUSAL_OVERTAKEN
+ *  Until the time-out, the jobs run again in a new batch, which reads anew. See FAILURE_KEY_CHANGED
  *  for other writes. */
 static void s_on_defeat (batch_t *self)
 {
     job_queue_t *queue = self->queue;
     service_t *service = queue->batcher->service;
     service->figures.conflicts++;
-    key_turn_note_collision (queue, self->read.now - self->read_ms);
-    /* The wait for a turn does not count against the time for the tries in it. */
+    key_turn_note_collision (queue, s_clock_offset_ms (self));
+    /* The wait for a turn does not count against the time-out. */
     if (key_turn_note_defeat (queue) || queue->defeated_ms == 0)
         queue->defeated_ms = self->began_ms;
     if (clock_now_ms () >= queue->defeated_ms + (uint64_t) service->options->timeout_ms) {
-        ordering_end_first_try (self, OUTCOME_AGAIN, false,
+        ordering_fail_majority (self, OUTCOME_AGAIN, false,
                                 "other writers kept changing the key until the time-out");
         return;
     }
@@ -186,13 +194,13 @@ static void s_repeat_after_store (batch_t *self)
     s_repeat_with_read (self);
 }
 
-/*  Takes the get that tells whether a write without a read has replaced all that the key had. */
+/*  Handles the get that tells whether a write without a read has replaced all that the key had. */
 static void s_on_check_reply (order_t *order)
 {
     assert (((batch_t *) order)->fast_path != FAST_PATH_NONE);
-    bool covered = order->decoded && order->decoded->reply.got.covered;
+    bool replaced_all = order->decoded && order->decoded->reply.got.covered;
     data_conclude (order->decoded, NULL, NULL);
-    if (covered)
+    if (replaced_all)
         batch_end ((batch_t *) order);
     else
         s_repeat_after_store ((batch_t *) order);
@@ -201,14 +209,14 @@ static void s_on_check_reply (order_t *order)
 static void s_on_write_reply (order_t *order);
 static void s_read (batch_t *self);
 
-/*  Returns true if the failed request was a first try, and a second try may succeed. A *try* here
- *  is a choice of quorums (ordering.h), and not one sending as in dispatch.h. */
-static bool s_second_try_may_help (const batch_t *self)
+/*  Returns true if the failed request has asked a majority, and a downgrade (ordering.h) may
+ *  succeed. A read that may skip renewals asks a majority even for a relaxed key. */
+static bool s_downgrade_may_help (const batch_t *self)
 {
     cw_status_t status = self->order.call.status;
-    bool first = self->method != METHOD_MERGING ||
-                 (self->may_spare_renewals && self->order.call.op == CW_GET);
-    return first && status != CW_NO_NODE && status != CW_FORBIDDEN;
+    bool asked_majority = self->method != METHOD_MERGING ||
+                          (self->may_skip_renewals && self->order.call.op == CW_GET);
+    return asked_majority && status != CW_NO_NODE && status != CW_FORBIDDEN;
 }
 
 /*  Returns true if a request has failed for lack of time, although its key has a majority. */
@@ -217,8 +225,8 @@ static bool s_is_late (const batch_t *self)
     return self->order.job.lacked_time;
 }
 
-/*  Ends a first try whose request has failed. */
-static void s_fail_first_try (batch_t *self)
+/*  Ends a batch whose request to a majority has failed. */
+static void s_fail_majority (batch_t *self)
 {
     cw_status_t status = self->order.call.status;
     bool reads = self->order.call.op == CW_GET;
@@ -233,7 +241,7 @@ static void s_fail_first_try (batch_t *self)
         return;
     }
     self->queue->unreadable = reads && job_outcome (status, false) == OUTCOME_REFUSED;
-    ordering_end_first_try (self, job_outcome (status, !reads), !s_is_late (self), self->order.why);
+    ordering_fail_majority (self, job_outcome (status, !reads), !s_is_late (self), self->order.why);
 }
 
 static bool s_has_increment (const batch_t *self)
@@ -244,33 +252,33 @@ static bool s_has_increment (const batch_t *self)
     return false;
 }
 
-/*  Returns true if a write of unknown outcome can be sent again with the quorum of a second try. A
+/*  Returns true if a write of unknown outcome can be sent again with a downgraded quorum. A
  *  decided one cannot: without its condition, it could undo the writes that have come since. */
 static bool s_may_resend (const batch_t *self)
 {
     return !s_is_decided_write (self) && self->request.strict && !s_has_increment (self) &&
-           ordering_may_merge (self) && !s_is_late (self) && !s_is_abandoned (self);
+           ordering_may_downgrade (self) && !s_is_late (self) && !s_is_abandoned (self);
 }
 
-/*  Gives a write of unknown outcome its second try. Its jobs keep their replies, because a new read
- *  may show their own write. Its versions are twins of the first try's, so deletes remove both. */
+/*  Downgrades a write of unknown outcome, and resends it. Its jobs keep their replies, because a
+ *  new read may show their own write. Both writes have one put_id, so deletes remove both. */
 static void s_resend (batch_t *self)
 {
     request_t *write = &self->request;
     batch_note_maybe_stored (self);
     ordering_note_outage (self->queue, METHOD_MAJORITY);
-    /* s_send gives the write the quorum of a second try. */
+    /* s_send gives the write the downgraded quorum. */
     write->has &= ~(CODEC_BIT (request, w) | CODEC_BIT (request, strict));
     write->strict = false;
     write->w = 0;
     GIVE (request, write, again, true);
-    ordering_merge (self, self->order.why);
+    ordering_downgrade (self, self->order.why);
     s_send (self, self->order.call.op, s_on_write_reply);
 }
 
 /*  Returns true if a write of unknown outcome has lost one of its clients, and the jobs of the
- *  others may run again. A plain SET may: it replaces what its earlier try has stored. A read
- *  before it may not, because it could see that try. */
+ *  others may run again. A SET without a condition may: it replaces what it has stored. A read
+ *  before it may not, because it could see that write. */
 static bool s_others_may_rerun (const batch_t *self)
 {
     bool has_read = false;
@@ -285,18 +293,18 @@ static bool s_others_may_rerun (const batch_t *self)
 
 /*  Why a write was not stored, or may not have been. */
 typedef enum {
-    REFUSAL_DEFEAT,        /* Another writer came between the read and the decided write. */
-    REFUSAL_OF_ONE_UNIT,   /* One of several units (batch.h) is over a limit, or is forbidden. */
-    REFUSAL_OVERTAKEN,     /* Other writers have removed or filled the key since the read. */
-    REFUSAL_COUNTER_LIMIT, /* One node's share of a counter may be at its limit. */
-    REFUSAL_KEY_FULL,      /* The key is still full after all repeats. */
-    REFUSAL_DISAGREEMENT,  /* The write still misses the key that its read finds. */
-    REFUSAL_STALL,         /* The nodes are slow or silent, and the key is a session. */
-    REFUSAL_ABANDONED,     /* A stall with an unknown outcome, and a client has left. */
-    REFUSAL_IN_DOUBT,      /* The outcome is unknown, and a resend does no harm. */
-    REFUSAL_OF_FIRST_TRY,  /* ordering.h says which jobs get another try. */
-    REFUSAL_FINAL,
-} write_refusal_t;
+    FAILURE_CAS_CONFLICT,   /* Another writer came between the read and the decided write. */
+    FAILURE_OF_ONE_COMMAND, /* One of several commands is too large, or is forbidden. */
+    FAILURE_KEY_CHANGED,    /* Other writers have removed or filled the key since the read. */
+    FAILURE_COUNTER_LIMIT,  /* One node's share of a counter may be at its limit. */
+    FAILURE_KEY_FULL,       /* The key is still full after all repeats. */
+    FAILURE_DISAGREEMENT,   /* The write still misses the key that its read finds. */
+    FAILURE_STALL,          /* The nodes are slow or silent, and the key is a session. */
+    FAILURE_ABANDONED,      /* A stall with an unknown outcome, and a client has left. */
+    FAILURE_IN_DOUBT,       /* The outcome is unknown, and a resend does no harm. */
+    FAILURE_NO_MAJORITY,    /* ordering.h says which jobs are downgraded. */
+    FAILURE_FINAL,
+} write_failure_t;
 
 /*  Returns true if the nodes have judged the write itself. It has not stalled then. */
 static bool s_is_rejected (const batch_t *self, cw_status_t status)
@@ -306,77 +314,77 @@ static bool s_is_rejected (const batch_t *self, cw_status_t status)
 }
 
 /*  The first reason that applies counts. `stalled` is the result of s_note_stall. */
-static write_refusal_t s_classify_refusal (const batch_t *self, cw_status_t status, bool stalled)
+static write_failure_t s_classify_failure (const batch_t *self, cw_status_t status, bool stalled)
 {
     outcome_t outcome = job_outcome (status, true);
     bool decided = s_is_decided_write (self);
     bool may_repeat = self->queue->repeats < REPEATS_COUNT;
     if (decided && (status == CW_CHANGED || status == CW_NOT_FOUND))
-        return REFUSAL_DEFEAT;
-    if (outcome == OUTCOME_REFUSED && batch_has_several_units (self))
-        return REFUSAL_OF_ONE_UNIT;
+        return FAILURE_CAS_CONFLICT;
+    if (outcome == OUTCOME_REFUSED && batch_has_several_command_groups (self))
+        return FAILURE_OF_ONE_COMMAND;
     if (status == CW_NOT_FOUND)
-        return may_repeat ? REFUSAL_OVERTAKEN : REFUSAL_DISAGREEMENT;
-    /* On a full key, a second try costs less than repeats of a decided batch. */
-    if (status == CW_TOO_MANY_SIBLINGS && !(decided && ordering_may_merge (self)))
-        return may_repeat ? REFUSAL_OVERTAKEN : REFUSAL_KEY_FULL;
+        return may_repeat ? FAILURE_KEY_CHANGED : FAILURE_DISAGREEMENT;
+    /* On a full key, a downgrade costs less than repeats of a decided batch. */
+    if (status == CW_TOO_MANY_SIBLINGS && !(decided && ordering_may_downgrade (self)))
+        return may_repeat ? FAILURE_KEY_CHANGED : FAILURE_KEY_FULL;
     if (status == CW_TOO_LARGE && !self->queue->folds_counter && s_has_increment (self))
-        return REFUSAL_COUNTER_LIMIT;
+        return FAILURE_COUNTER_LIMIT;
     if (outcome == OUTCOME_AGAIN && stalled)
-        return REFUSAL_STALL;
+        return FAILURE_STALL;
     if (outcome == OUTCOME_UNKNOWN && stalled && s_others_may_rerun (self))
-        return REFUSAL_ABANDONED;
-    if (!s_second_try_may_help (self))
-        return REFUSAL_FINAL;
+        return FAILURE_ABANDONED;
+    if (!s_downgrade_may_help (self))
+        return FAILURE_FINAL;
     if (outcome == OUTCOME_UNKNOWN && s_may_resend (self))
-        return REFUSAL_IN_DOUBT;
-    /* A plain write that is refused for a limit would be refused again. */
-    return decided || outcome == OUTCOME_AGAIN ? REFUSAL_OF_FIRST_TRY : REFUSAL_FINAL;
+        return FAILURE_IN_DOUBT;
+    /* An undecided write that is refused for a limit would be refused again. */
+    return decided || outcome == OUTCOME_AGAIN ? FAILURE_NO_MAJORITY : FAILURE_FINAL;
 }
 
-/*  Repeats the batch with half of its units, so that in the end only the one at fault fails. */
+/*  Repeats the batch with half of its command groups, until only the one at fault fails. */
 static void s_halve_batch (batch_t *self)
 {
-    self->queue->max_units = batch_put_back (self) / 2;
-    assert (self->queue->max_units > 0);
+    self->queue->max_command_groups = batch_put_back (self) / 2;
+    assert (self->queue->max_command_groups > 0);
     batch_end (self);
 }
 
 /*  Handles a write that has failed, or whose outcome is unknown. */
-static void s_on_refusal (batch_t *self, cw_status_t status)
+static void s_on_write_failure (batch_t *self, cw_status_t status)
 {
     outcome_t outcome = job_outcome (status, true);
     assert (status != CW_OK);
     /* A stall can make a write abandoned, so it is noted before the classification. */
     bool stalled = !s_is_rejected (self, status) && s_note_stall (self);
-    switch (s_classify_refusal (self, status, stalled)) {
-    case REFUSAL_DEFEAT: s_on_defeat (self); break;
-    case REFUSAL_OF_ONE_UNIT: s_halve_batch (self); break;
-    case REFUSAL_OVERTAKEN:
+    switch (s_classify_failure (self, status, stalled)) {
+    case FAILURE_CAS_CONFLICT: s_on_defeat (self); break;
+    case FAILURE_OF_ONE_COMMAND: s_halve_batch (self); break;
+    case FAILURE_KEY_CHANGED:
         self->queue->repeats++;
         s_repeat (self);
         break;
-    case REFUSAL_COUNTER_LIMIT:
+    case FAILURE_COUNTER_LIMIT:
         self->queue->folds_counter = true; /* The next write moves the counter into the value. */
         s_repeat (self);
         break;
-    case REFUSAL_KEY_FULL:
+    case FAILURE_KEY_FULL:
         batch_fail (self, outcome,
                     "the key is full: its values have 4 times limits/value, or other writers have "
                     "reached limits/siblings");
         break;
-    case REFUSAL_DISAGREEMENT:
+    case FAILURE_DISAGREEMENT:
         batch_fail (self, outcome, "the owners of this key do not agree yet");
         break;
-    case REFUSAL_STALL: s_on_stall (self); break;
-    case REFUSAL_ABANDONED: s_repeat_after_store (self); break;
-    case REFUSAL_IN_DOUBT: s_resend (self); break;
-    case REFUSAL_OF_FIRST_TRY: s_fail_first_try (self); break;
-    case REFUSAL_FINAL: batch_fail (self, outcome, self->order.why); break;
+    case FAILURE_STALL: s_on_stall (self); break;
+    case FAILURE_ABANDONED: s_repeat_after_store (self); break;
+    case FAILURE_IN_DOUBT: s_resend (self); break;
+    case FAILURE_NO_MAJORITY: s_fail_majority (self); break;
+    case FAILURE_FINAL: batch_fail (self, outcome, self->order.why); break;
     }
 }
 
-/*  Takes the outcome of a write, also if no reply has come. */
+/*  Handles the outcome of a write, also if no reply has come. */
 static void s_on_write_reply (order_t *order)
 {
     batch_t *self = (batch_t *) order;
@@ -391,7 +399,7 @@ static void s_on_write_reply (order_t *order)
         readers_first_note_write (self);
     }
     if (status == CW_OK && decided && !order->decoded->reply.written.uncontested)
-        key_turn_note_collision (queue, self->read.now - self->read_ms);
+        key_turn_note_collision (queue, s_clock_offset_ms (self));
     bool missed = fast_path_has_missed (queue, self->fast_path, order);
     data_conclude (order->decoded, NULL, NULL);
     if (missed && status == CW_OK) {
@@ -407,14 +415,14 @@ static void s_on_write_reply (order_t *order)
     else if (status == CW_OVERLOADED && !self->request.again)
         s_on_overload (self);
     else
-        s_on_refusal (self, status);
+        s_on_write_failure (self, status);
 }
 
 /* ---- the write ---- */
 
-/*  Returns true if plain writes since the read may stay beside a decided write. The commands all
+/*  Returns true if undecided writes since the read may stay beside a decided write. The commands
  *  arrived before the read, so those writes are concurrent with them. Only a WATCH must notice. */
-static bool s_ignores_plain_writes (const batch_t *self)
+static bool s_ignores_undecided_writes (const batch_t *self)
 {
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
         if (job->root->command.isolation == ISOLATION_WATCHED)
@@ -422,7 +430,8 @@ static bool s_ignores_plain_writes (const batch_t *self)
     return true;
 }
 
-/*  Frees the reply to the read, of which the write needs only the tag and the context. */
+/*  Frees the reply to the read, of which the write needs only the tag and the context. Afterwards
+ *  only the numbers in `read` are valid. */
 static void s_shrink_frame (batch_t *self)
 {
     bytes_t *tag = &self->request.if_unchanged, *context = &self->request.context;
@@ -449,7 +458,7 @@ static void s_write (batch_t *self)
     while (writer && !writer->changed)
         writer = TAILQ_NEXT (writer, waiting);
     batch_clear_request (self);
-    if (writer)
+    if (writer) /* A very long key is stored under a hash, and a field keeps its end. */
         self->copy.tail = redis_layout_tail (writer->database, *action_key (&writer->action, 0));
     int max_wait_ms = (int) lanes_max_wait_ms (self->queue);
     if (!writer || !key_copy_write (&self->copy, max_wait_ms, &self->request)) {
@@ -457,11 +466,12 @@ static void s_write (batch_t *self)
         return;
     }
     bool conditional = s_is_decided_write (self);
-    const bytes_t *covered =
-        s_ignores_plain_writes (self) ? &self->read.context : self->copy.covered;
-    if (conditional && covered) {
+    /* With `merge`, the write replaces this context, and other values stay as its siblings. */
+    const bytes_t *replaced =
+        s_ignores_undecided_writes (self) ? &self->read.context : self->copy.covered;
+    if (conditional && replaced) {
         GIVE (request, &self->request, merge, true);
-        GIVE (request, &self->request, context, bytes_lend (*covered));
+        GIVE (request, &self->request, context, bytes_lend (*replaced));
     }
     if (self->frame.size >= BYTES_SHARED_MIN && (conditional || self->request.context.size > 0))
         s_shrink_frame (self);
@@ -498,17 +508,17 @@ static void s_read_decided (batch_t *self)
     s_read (self);
 }
 
-/*  Reads the whole key, and lets the jobs run again. */
-static void s_read_whole_key (batch_t *self)
+/*  Reads all items of the key, and lets the jobs run again. */
+static void s_read_all_items (batch_t *self)
 {
     batch_put_back (self);
     batch_clear_read (self);
-    self->reads_whole_key = true;
+    self->reads_all_items = true;
     self->reads_details = false;
     s_read (self);
 }
 
-/*  Reads the key's whole state beside the present read, and lets the jobs run again. */
+/*  Reads the key's raw state beside the present read, and lets the jobs run again. */
 static void s_read_details (batch_t *self)
 {
     assert (!self->reads_details);
@@ -521,7 +531,7 @@ static void s_read_details (batch_t *self)
 /*  Returns true if the read may have left out items or times. */
 static bool s_is_partial (const batch_t *self)
 {
-    return !self->reads_whole_key && (HAS (request, &self->request, only) || !self->request.times);
+    return !self->reads_all_items && (HAS (request, &self->request, only) || !self->request.times);
 }
 
 /*  Returns true if a partial read does not even tell the key's type. */
@@ -533,15 +543,15 @@ static bool s_hides_type (const batch_t *self)
            fast_path_hides_members (self->queue, self->job_count, &self->copy);
 }
 
-/*  Takes a read that lacks an earlier write. Returns true if the batch has ended for that. */
+/*  Handles a read that lacks an earlier write. Returns true if the batch has ended for that. */
 static bool s_refuse_stale_read (batch_t *self)
 {
     const job_t *first = TAILQ_FIRST (&self->queue->waiting);
     /* The read may lack the job's own earlier write, which would then stay as a sibling. */
     if (first && first->on_key.maybe_stored)
         batch_fail (self, OUTCOME_AGAIN, "the nodes that stored an earlier try do not answer");
-    else if (self->method == METHOD_DECIDED && ordering_may_merge (self))
-        ordering_end_first_try (self, OUTCOME_AGAIN, true,
+    else if (self->method == METHOD_DECIDED && ordering_may_downgrade (self))
+        ordering_fail_majority (self, OUTCOME_AGAIN, true,
                                 "an earlier write has not reached the key's owners");
     else
         return false;
@@ -551,7 +561,7 @@ static bool s_refuse_stale_read (batch_t *self)
 /*  What has come of running the jobs on the copy. */
 typedef enum {
     RUN_GOOD,
-    RUN_NEEDS_WHOLE_KEY, /* A job has needed or deleted items that the read has left out. */
+    RUN_NEEDS_ALL_ITEMS, /* A job has needed or deleted items that the read has left out. */
     RUN_NEEDS_DECISION,  /* A job's write depends on a read that was not decided. */
     RUN_TOO_LONG,        /* The jobs have used up their CPU time. */
     RUN_IN_DOUBT,        /* Too few owners have answered for what the jobs did. */
@@ -560,7 +570,7 @@ typedef enum {
 static run_result_t s_classify_run (const batch_t *self, bool finished)
 {
     if (self->copy.needs_omitted && s_is_partial (self))
-        return RUN_NEEDS_WHOLE_KEY;
+        return RUN_NEEDS_ALL_ITEMS;
     if (!finished)
         return RUN_TOO_LONG;
     if (doubtful_read_check (self))
@@ -568,14 +578,14 @@ static run_result_t s_classify_run (const batch_t *self, bool finished)
     if (self->fast_path == FAST_PATH_NONE && ordering_wants_decision (self))
         return RUN_NEEDS_DECISION;
     if (self->read.narrow && self->copy.edited && self->copy.wiped)
-        return RUN_NEEDS_WHOLE_KEY;
+        return RUN_NEEDS_ALL_ITEMS;
     return RUN_GOOD;
 }
 
-/*  Fails the unit if it is alone, and otherwise halves the batch. */
-static void s_fail_one_unit (batch_t *self, outcome_t outcome, const char *why)
+/*  Fails the command group if it is alone, and otherwise halves the batch. */
+static void s_fail_one_command (batch_t *self, outcome_t outcome, const char *why)
 {
-    if (batch_has_several_units (self))
+    if (batch_has_several_command_groups (self))
         s_halve_batch (self);
     else
         batch_fail (self, outcome, why);
@@ -587,7 +597,7 @@ static void s_run (batch_t *self)
     assert (TAILQ_EMPTY (&self->taken));
     key_copy_init (&self->copy, &self->read, self->details, s_now_ms (self));
     if (s_hides_type (self)) {
-        s_read_whole_key (self);
+        s_read_all_items (self);
         return;
     }
     if (!doubtful_read_admit (self))
@@ -604,20 +614,20 @@ static void s_run (batch_t *self)
         else
             s_write (self);
         break;
-    case RUN_NEEDS_WHOLE_KEY: s_read_whole_key (self); break;
+    case RUN_NEEDS_ALL_ITEMS: s_read_all_items (self); break;
     case RUN_NEEDS_DECISION: s_read_decided (self); break;
     case RUN_TOO_LONG:
-        s_fail_one_unit (
+        s_fail_one_command (
             self, OUTCOME_REFUSED,
             "the commands for one key need over 250 ms of CPU time; send fewer in one MULTI");
         break;
-    case RUN_IN_DOUBT: s_fail_one_unit (self, OUTCOME_AGAIN, doubtful_read_check (self)); break;
+    case RUN_IN_DOUBT: s_fail_one_command (self, OUTCOME_AGAIN, doubtful_read_check (self)); break;
     }
 }
 
 /* ---- the read ---- */
 
-/*  Takes the outcome of a read, also if no reply has come. */
+/*  Handles the outcome of a read, also if no reply has come. */
 static void s_on_read_reply (order_t *order)
 {
     batch_t *self = (batch_t *) order;
@@ -643,15 +653,15 @@ static void s_on_read_reply (order_t *order)
         s_read (self);
     else if (order->call.status == CW_OVERLOADED)
         s_on_overload (self);
-    else if (s_note_stall (self) && !(self->may_spare_renewals && s_second_try_may_help (self)))
+    else if (s_note_stall (self) && !(self->may_skip_renewals && s_downgrade_may_help (self)))
         s_on_stall (self);
-    else if (s_second_try_may_help (self))
-        s_fail_first_try (self);
+    else if (s_downgrade_may_help (self))
+        s_fail_majority (self);
     else
         batch_fail (self, job_outcome (order->call.status, false), order->why);
 }
 
-/*  Asks for as little of the key as the jobs need, unless `reads_whole_key` or `reads_details` is
+/*  Asks for as little of the key as the jobs need, unless `reads_all_items` or `reads_details` is
  *  set. */
 static void s_read (batch_t *self)
 {
@@ -660,13 +670,14 @@ static void s_read (batch_t *self)
     assert (TAILQ_EMPTY (&self->taken)); /* No job runs before its read. */
     batch_clear_request (self);
     GIVE (request, request, op, bytes_text ("get"));
-    if (self->reads_details || self->reads_whole_key ||
+    if (self->reads_details || self->reads_all_items ||
         !fast_path_narrow (queue, self->job_count, request))
         GIVE (request, request, fields, true);
     self->order.whole = self->reads_details;
     if (!self->reads_details) {
-        if (self->reads_whole_key || fast_path_needs_times (queue, self->job_count))
+        if (self->reads_all_items || fast_path_needs_times (queue, self->job_count))
             GIVE (request, request, times, true);
+        /* As in Redis, the newest value wins, and a SET with this context resets a counter. */
         GIVE (request, request, newest, true);
         GIVE (request, request, overrules, true);
     }
@@ -688,10 +699,10 @@ static void s_begin (batch_t *self)
     if (self->queue->floor_until_ms > 0 && self->queue->floor_until_ms <= self->began_ms)
         job_queue_set_floor (self->queue, (bytes_t){0});
     ordering_recall_outage (self);
-    self->reads_whole_key = self->may_spare_renewals =
+    self->reads_all_items = self->may_skip_renewals =
         lazy_renewal_is_wanted (self) &&
         !ordering_has_outage (self->queue, METHOD_MAJORITY, self->began_ms);
-    if (!self->may_spare_renewals)
+    if (!self->may_skip_renewals)
         self->fast_path = fast_path_choose (self->queue, self->job_count, self->method);
     if (self->fast_path == FAST_PATH_NONE) {
         s_read (self);
@@ -726,9 +737,8 @@ static void s_start_batch (job_queue_t *queue, size_t job_count, method_t method
     s_begin (batch);
 }
 
-/*  Takes the plan of ordering_plan, and returns how many jobs may run now. If other gateways write
- *  the key too, this asks for its lease, the *turn* (key_turn.h). Only reads run until the
- *  answer. */
+/*  Returns how many of the `job_count` planned jobs may run now. If other gateways write the key
+ *  too, this asks for its lease, the *turn* (key_turn.h). Only reads run until the answer. */
 static size_t s_plan_with_turn (job_queue_t *queue, size_t job_count, method_t *method)
 {
     if (queue->keeps_turn && queue->turn.phase != TURN_ANSWERED) {

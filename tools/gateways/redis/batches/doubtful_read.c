@@ -9,7 +9,7 @@
 bool doubtful_read_is_allowed (const batch_t *batch)
 {
     const options_t *options = batch->queue->batcher->service->options;
-    return batch->method == METHOD_MERGING && !batch->reads_details && !batch->may_spare_renewals &&
+    return batch->method == METHOD_MERGING && !batch->reads_details && !batch->may_skip_renewals &&
            !options->strict && options->r <= 1;
 }
 
@@ -83,18 +83,18 @@ static bool s_serves (absence_level_t level, const job_t *job, bool follows)
 typedef struct {
     size_t count; /* of jobs */
     bool served, writes;
-} unit_t;
+} command_group_t;
 
-/*  Judges the unit that begins with this job, and has `max` jobs at most. */
-static unit_t s_judge (absence_level_t level, const job_t *job, size_t max)
+/*  Judges the group that begins with this job, and has `max` jobs at most. */
+static command_group_t s_judge (absence_level_t level, const job_t *job, size_t max)
 {
-    unit_t unit = {.served = true};
-    for (const job_t *root = job->root; unit.count < max && job->root == root;
-         job = TAILQ_NEXT (job, waiting), unit.count++) {
-        unit.served = unit.served && s_serves (level, job, unit.writes);
-        unit.writes |= s_creates (job);
+    command_group_t group = {.served = true};
+    for (const job_t *root = job->root; group.count < max && job->root == root;
+         job = TAILQ_NEXT (job, waiting), group.count++) {
+        group.served = group.served && s_serves (level, job, group.writes);
+        group.writes |= s_creates (job);
     }
-    return unit;
+    return group;
 }
 
 bool doubtful_read_admit (batch_t *batch)
@@ -107,13 +107,13 @@ bool doubtful_read_admit (batch_t *batch)
     size_t judged = 0, admitted = 0;
     bool ends = false;
     for (job_t *job = TAILQ_FIRST (waiting), *next; judged < batch->job_count && !ends;) {
-        unit_t unit = s_judge (batch->absence, job, batch->job_count - judged);
-        ends = unit.served && unit.writes && batch_may_run (job);
-        judged += unit.count;
-        admitted += unit.served ? unit.count : 0;
-        for (size_t i = 0; i < unit.count; i++, job = next) {
+        command_group_t group = s_judge (batch->absence, job, batch->job_count - judged);
+        ends = group.served && group.writes && batch_may_run (job);
+        judged += group.count;
+        admitted += group.served ? group.count : 0;
+        for (size_t i = 0; i < group.count; i++, job = next) {
             next = TAILQ_NEXT (job, waiting);
-            if (unit.served)
+            if (group.served)
                 continue;
             TAILQ_REMOVE (waiting, job, waiting);
             TAILQ_INSERT_TAIL (&batch->taken, job, waiting);

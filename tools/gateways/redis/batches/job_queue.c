@@ -37,7 +37,7 @@ static job_queue_t *s_open (const job_t *job, bytes_t name)
     queue = memory_resize (NULL, 1, sizeof *queue + key.size);
     *queue =
         (job_queue_t){.batcher = self,
-                      .max_units = UNITS_COUNT,
+                      .max_command_groups = COMMAND_GROUPS_COUNT,
                       .exact = key_patterns_match (&self->service->patterns, PATTERNS_EXACT, &name),
                       .lazy = key_patterns_match (&self->service->patterns, PATTERNS_LAZY, &name),
                       .is_session = key_patterns_is_session (&self->service->patterns, &name),

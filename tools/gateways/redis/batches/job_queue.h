@@ -10,7 +10,7 @@
 #include "batcher.h"
 
 #define BUCKETS_COUNT 65536u
-#define UNITS_COUNT 4096u /* of one batch */
+#define COMMAND_GROUPS_COUNT 4096u /* of one batch */
 #define RIVALS_COUNT 4096u
 #define OUTAGES_COUNT 4096u
 
@@ -48,11 +48,11 @@ typedef struct job_queue {
     TAILQ_ENTRY (job_queue) resting;
     fair_entry_t entry;
     job_list_t waiting;
-    bool busy;                /* The key is due, rests, or has a batch under way. */
-    bool due;                 /* `entry` waits in the fair queue. */
-    const job_t *reserved_by; /* Only the children of this job run. */
-    size_t max_units;         /* of the next batch (batch.h); fewer after a refusal */
-    unsigned repeats;         /* batches in a row that other writers have overtaken */
+    bool busy;                 /* The key is due, rests, or has a batch under way. */
+    bool due;                  /* `entry` waits in the fair queue. */
+    const job_t *reserved_by;  /* Only the children of this job run. */
+    size_t max_command_groups; /* of the next batch (batch.h); fewer after a refusal */
+    unsigned repeats;          /* batches in a row that other writers have overtaken */
     key_readers_t readers;
     key_turn_t turn;
     bool keeps_turn;          /* `reserved_by` keeps the turn from one batch to the next. */

@@ -131,13 +131,13 @@ static bool s_is_abandoned (const job_t *root, uint64_t now_ms)
     const caller_t *caller = root->caller;
     const service_t *service = caller->service;
     uint64_t timeout_ms = s_timeout_ms (service);
-    bool slept = root->command.arrived_ms + timeout_ms < service->woke_ms;
+    bool slept = root->command.arrived_ms + timeout_ms < service->standstill_end_ms;
     bool late =
         slept || root->admission.stalled ||
         (!caller->since_idle.pipelines && root->command.began_us / 1000 + timeout_ms < now_ms);
     bool fails_over = service->sentinel != NULL;
     late |= fails_over && (root->command.arrived_ms + JOB_FAILOVER_MS < now_ms ||
-                           root->command.arrived_ms < service->woke_ms + JOB_FAILOVER_MS);
+                           root->command.arrived_ms < service->standstill_end_ms + JOB_FAILOVER_MS);
     bool half_done = root->changed && root->action.verb->advance && !root->admission.stalled;
     return late && !half_done && !action_only_reads (&root->action) &&
            ((fails_over && slept) || caller_has_left (caller));
@@ -292,7 +292,7 @@ static void s_drop_refused (job_queue_t *queue, bool stands, uint64_t now_ms)
     for (job_t *job = TAILQ_FIRST (&queue->waiting), *next; job; job = next) {
         next = TAILQ_NEXT (job, waiting);
         const job_t *before = TAILQ_PREV (job, job_list, waiting);
-        if (!before || before->root != job->root) /* A unit has one verdict. */
+        if (!before || before->root != job->root) /* A command group has one verdict. */
             s_judge (job->root, queue, stands, now_ms);
         if (job->root->admission.dropped != DROPPED_NOT) {
             TAILQ_REMOVE (&queue->waiting, job, waiting);

@@ -26,7 +26,7 @@ void lanes_add (job_queue_t *queue);
  *  the key out of the bulk lane.
  *
  *  An EXEC starts all its jobs at once, but only a window of them make their keys due. The others
- *  are *deferred*. Such a job still runs with its unit, or if another job makes its key due. */
+ *  are *deferred*. Such a job still runs with its MULTI, or if another job makes its key due. */
 void lanes_join (job_t *job, job_queue_t *queue);
 /*  Takes a job that is about to end, and admits the next deferred one. */
 void lanes_leave (job_t *job);

@@ -16,7 +16,7 @@ static bool s_is_getex (const action_t *action)
 static int64_t s_time_ms (const job_t *job)
 {
     const action_t *action = &job->action;
-    if (job->parent || job_is_conditional (job) || job->on_key.second_try ||
+    if (job->parent || job_is_conditional (job) || job->on_key.downgraded ||
         job->on_key.needs_read || job->on_key.maybe_stored)
         return 0;
     int64_t time, per_second = 0;
@@ -67,7 +67,7 @@ static bool s_has_one_end (const get_reply_t *read, bytes_t key)
 bool lazy_renewal_spares (const batch_t *batch, const job_t *job)
 {
     const key_copy_t *copy = &batch->copy;
-    if (!batch->may_spare_renewals || batch->read.stale || batch->read.catching_up ||
+    if (!batch->may_skip_renewals || batch->read.stale || batch->read.catching_up ||
         copy->changes > 0 || copy->expiry_ms == KEY_COPY_NEVER ||
         (s_is_getex (&job->action) && copy->type != KEY_STRING))
         return false;
@@ -80,5 +80,5 @@ void lazy_renewal_give_up (batch_t *batch)
 {
     job_t *job = TAILQ_FIRST (&batch->queue->waiting);
     for (size_t i = 0; i < batch->job_count; i++, job = TAILQ_NEXT (job, waiting))
-        job_set_second_try (job, true);
+        job_set_downgraded (job, true);
 }

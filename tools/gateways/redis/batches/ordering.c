@@ -17,7 +17,7 @@ static bool s_is_decided (const job_t *job, bool regions)
     const job_queue_t *queue = job->queue;
     if (job_is_conditional (job))
         return true;
-    if (queue->relaxed || job->on_key.second_try || !job->on_key.depends_on_read)
+    if (queue->relaxed || job->on_key.downgraded || !job->on_key.depends_on_read)
         return false;
     return !regions || job->on_key.follows_read ||
            queue->batcher->service->options->quorum == CW_QUORUM_EACH;
@@ -33,7 +33,7 @@ static size_t s_plan (const job_queue_t *queue, size_t max, method_t *method)
     *method = METHOD_MERGING;
     for (job_t *job = TAILQ_FIRST (&queue->waiting); job && count < max;
          job = TAILQ_NEXT (job, waiting)) {
-        bool merges = !job_is_conditional (job) && (queue->relaxed || job->on_key.second_try);
+        bool merges = !job_is_conditional (job) && (queue->relaxed || job->on_key.downgraded);
         if (runs && merges != (*method == METHOD_MERGING))
             break;
         if (!merges)
@@ -110,7 +110,7 @@ void ordering_condition (batch_t *batch)
 
 /* ---- quorums ---- */
 
-/*  Returns the `r` or `w` to send, or 0 for the cluster's `setting`. A first try needs `min`,
+/*  Returns the `r` or `w` to send, or 0 for the cluster's `setting`. A majority needs `min`,
  *  which is 0 until the survey has an answer. */
 static uint32_t s_quorum (method_t method, uint32_t option, uint32_t setting, uint32_t min)
 {
@@ -135,7 +135,7 @@ uint32_t ordering_r (const service_t *service, method_t method)
 void ordering_describe_read (const batch_t *batch, request_t *get)
 {
     const service_t *service = batch->queue->batcher->service;
-    method_t method = batch->may_spare_renewals ? METHOD_MAJORITY : batch->method;
+    method_t method = batch->may_skip_renewals ? METHOD_MAJORITY : batch->method;
     uint32_t r = batch->reads_one_node ? 1 : s_r (service, method);
     if (r > 0)
         GIVE (request, get, r, r);
@@ -166,9 +166,9 @@ void ordering_describe_write (const batch_t *batch, request_t *write)
         GIVE (request, write, strict, true);
 }
 
-/* ---- the second try ---- */
+/* ---- the downgrade ---- */
 
-bool ordering_may_merge (const batch_t *batch)
+bool ordering_may_downgrade (const batch_t *batch)
 {
     size_t count = batch->job_count;
     if (batch->method == METHOD_MERGING || batch->queue->batcher->service->no_merge)
@@ -183,7 +183,7 @@ bool ordering_may_merge (const batch_t *batch)
     return true;
 }
 
-void ordering_merge (batch_t *batch, const char *why)
+void ordering_downgrade (batch_t *batch, const char *why)
 {
     batch->method = METHOD_MERGING;
     fallback_log_explain (&batch->queue->batcher->service->merges, why);
@@ -223,11 +223,11 @@ bool ordering_expects_decision (const job_queue_t *queue, size_t count, method_t
 void ordering_recall_outage (batch_t *batch)
 {
     if (ordering_has_outage (batch->queue, batch->method, batch->began_ms) &&
-        ordering_may_merge (batch))
+        ordering_may_downgrade (batch))
         batch->method = METHOD_MERGING;
 }
 
-void ordering_end_first_try (batch_t *batch, outcome_t outcome, bool merges, const char *why)
+void ordering_fail_majority (batch_t *batch, outcome_t outcome, bool merges, const char *why)
 {
     job_queue_t *queue = batch->queue;
     service_t *service = queue->batcher->service;
@@ -246,8 +246,8 @@ void ordering_end_first_try (batch_t *batch, outcome_t outcome, bool merges, con
         bool goes_on = (merges || doubt) && !service->no_merge && !job_is_conditional (job) &&
                        !job->root->command.in_doubt;
         /* The doubt about another job's write is no sign of a lost majority. */
-        job_set_second_try (job, goes_on && !doubt);
-        if (job->on_key.second_try && !queue->relaxed)
+        job_set_downgraded (job, goes_on && !doubt);
+        if (job->on_key.downgraded && !queue->relaxed)
             fallback_log_explain (&service->merges, why);
         if (goes_on)
             continue;

@@ -5,10 +5,10 @@
  *  is *decided*: it is stored only if no other decided write came in between. Plain SETs and
  *  renewals need no decision, since a decided write yields to what it has not read.
  *
- *  If that first try fails, conditional commands fail too. So do all others if it was only late or
- *  defeated. Otherwise they get a *second try* with the quorums of the options, in which writes
- *  merge. Relaxed keys have only that try. Each command on an exact key counts as conditional,
- *  even a read.
+ *  Without that majority, conditional commands fail. So do all others if the batch was only late or
+ *  defeated. Otherwise they are *downgraded*: they run again with the quorums of the options, and
+ *  their writes merge. The manual calls that the second try. Relaxed keys are always downgraded.
+ *  Each command on an exact key counts as conditional, even a read.
  *
  *  With regions and the quorum `local`, an unconditional write is decided only if the key has a
  *  revision, or if its MULTI has read the key.
@@ -28,10 +28,9 @@ bool ordering_expects_decision (const job_queue_t *queue, size_t count, method_t
  *  write of their own connection. */
 size_t ordering_plan_reads (job_queue_t *queue, method_t *method);
 
-/*  Takes a batch whose jobs have run on a plain read. Returns true if they must run again on a
- *  decided one. */
+/*  Returns true if jobs that have run on an undecided read must run again on a decided one. */
 bool ordering_wants_decision (const batch_t *batch);
-/*  Takes a batch whose jobs have run. If they need it, makes the copy's write conditional. */
+/*  Makes the copy's write conditional if the jobs that have run need that. */
 void ordering_condition (batch_t *batch);
 
 /*  These give a request its `strict`, and its `r` or `w`. */
@@ -40,20 +39,20 @@ void ordering_describe_write (const batch_t *batch, request_t *write);
 /*  Returns how many replicas answer a read of this method. */
 uint32_t ordering_r (const service_t *service, method_t method);
 
-/*  Returns true if the batch is a first try, and none of its jobs must fail with it. */
-bool ordering_may_merge (const batch_t *batch);
-/*  Turns the batch into a second try, for the reason `why`. */
-void ordering_merge (batch_t *batch, const char *why);
-/*  Turns the batch into a second try if it may merge, and its partition has lacked a majority in
- *  the last second. */
+/*  Returns true if the batch asks a majority, and all its jobs may be downgraded. */
+bool ordering_may_downgrade (const batch_t *batch);
+/*  Downgrades the batch, for the reason `why`. */
+void ordering_downgrade (batch_t *batch, const char *why);
+/*  Downgrades the batch if that is allowed, and its partition has lacked a majority in the last
+ *  second. */
 void ordering_recall_outage (batch_t *batch);
 /*  Remembers for a second that the key's partition has no majority for this method. */
 void ordering_note_outage (const job_queue_t *queue, method_t method);
 bool ordering_has_outage (const job_queue_t *queue, method_t method, uint64_t now_ms);
 
-/*  Ends a first try that has failed, and its batch. Its jobs fail, or wait for their second try if
- *  `merges` allows one. With OUTCOME_UNKNOWN, all that have written fail, since they must not take
- *  effect twice. The others get another first try. */
-void ordering_end_first_try (batch_t *batch, outcome_t outcome, bool merges, const char *why);
+/*  Ends a batch that has failed to get its majority. Its jobs fail, or are downgraded if `merges`
+ *  allows that. With OUTCOME_UNKNOWN, all that have written fail, since they must not take effect
+ *  twice. The others ask a majority again. */
+void ordering_fail_majority (batch_t *batch, outcome_t outcome, bool merges, const char *why);
 
 #endif

@@ -64,7 +64,7 @@ typedef enum { FAST_PATH_NONE, FAST_PATH_REPLACE, FAST_PATH_EXPIRE } fast_path_t
 typedef enum {
     VERB_NO_CLASS,    /* It uses no key, or is a step of a command, whose class then counts. */
     VERB_READS,       /* It changes no key. */
-    VERB_MERGES,      /* It gets a second try, whose write merges with concurrent ones. */
+    VERB_MERGES,      /* It is downgraded, so its write merges with concurrent ones. */
     VERB_CONDITIONAL, /* It fails, unless its key matches a --relaxed. */
 } verb_class_t;
 

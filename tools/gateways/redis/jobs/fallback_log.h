@@ -15,7 +15,7 @@ typedef struct {
     char why[200];
 } fallback_log_t;
 
-/*  Keeps the first clause of the reason why a first try has failed. */
+/*  Keeps the first clause of the reason why a batch has no majority. */
 void fallback_log_explain (fallback_log_t *self, const char *why);
 /*  Writes a line if one is due, and `merged` is more than the commands that were logged. A
  *  `now_ms` of UINT64_MAX makes a line due. */

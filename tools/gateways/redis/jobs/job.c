@@ -443,9 +443,9 @@ void job_set_spared (job_t *self, bool spared)
     self->on_key.spared = spared;
 }
 
-void job_set_second_try (job_t *self, bool second_try)
+void job_set_downgraded (job_t *self, bool downgraded)
 {
-    self->on_key.second_try = second_try;
+    self->on_key.downgraded = downgraded;
 }
 
 void job_require_read (job_t *self)

@@ -40,7 +40,7 @@ typedef struct {
     char *password;        /* owned; NULL: none is required */
     login_table_t *logins; /* with --users; else NULL */
     bool requires_auth;    /* by the password or a token */
-    bool no_merge;         /* A command fails in place of its second try (ordering.h). */
+    bool no_merge;         /* A command fails in place of its downgrade (ordering.h). */
     unsigned max_wait_ms;  /* --max-wait, or 0 */
     unsigned port;
     const struct tls_pair *tls;
@@ -48,7 +48,7 @@ typedef struct {
     gateway_status_t identity;       /* as the nodes list this gateway; owned */
     struct sentinel_group *group;    /* with --sentinel-group; else NULL */
     uint64_t began_ms;
-    uint64_t woke_ms; /* the end of the last time that the gateway stood still (connection.h) */
+    uint64_t standstill_end_ms; /* when the gateway last stood still (connection.h) */
     uint64_t stopping_since_ms; /* 0: the gateway still accepts connections */
     cluster_facts_t cluster;    /* Its readiness is known only with --sentinel or --metrics. */
     job_list_t pings;           /* PING, ROLE and SENTINEL wait here for the first facts */
@@ -105,8 +105,8 @@ typedef struct caller {
     job_t *multi;    /* collects the commands between MULTI and EXEC */
     watched_key_t watched;
     session_guard_t guard;
-    size_t script_reads, script_writes; /* open requests of shared_scripts.h */
-    size_t request_bytes, reply_bytes;  /* that its jobs hold */
+    size_t script_fetches, script_uploads; /* of scripts' texts (shared_scripts.h) */
+    size_t request_bytes, reply_bytes;     /* that its jobs hold */
     size_t unsent_bytes;
     size_t window;        /* how many jobs, or children of one, should run at once */
     bool has_skipped_job; /* a batch has left one of its jobs waiting */
@@ -139,7 +139,7 @@ typedef enum {
 
 /*  How a command is kept apart from other writers, from weak to strong. It only rises. */
 typedef enum {
-    ISOLATION_MAY_MERGE, /* Without a majority, it gets a second try (ordering.h). */
+    ISOLATION_MAY_MERGE, /* Without a majority, it is downgraded (ordering.h). */
     ISOLATION_DECIDED,   /* It has a condition or an exact key, so it is decided or fails. */
     ISOLATION_WATCHED,   /* Plain writes defeat it too: an EXEC after a WATCH, or a RENAME. */
 } isolation_t;
@@ -152,7 +152,7 @@ typedef struct {
     bool exclusive;       /* No other job of its connection runs beside it. */
     bool many_keys;       /* It yields to other commands, as a pipeline does (lanes.h). */
     bool in_doubt;        /* One of its writes has an unknown outcome. */
-    bool merged;          /* It has had a second try (ordering.h). */
+    bool merged;          /* It was downgraded (ordering.h). */
     bool catching_up;     /* Its reply rests on owners that are catching up. */
     bool aborted;         /* It is an EXEC whose watched key has changed, so nothing runs. */
     bool failed_by_guard; /* See session_guard.h. */
@@ -177,7 +177,7 @@ typedef struct {
 typedef struct {
     bool depends_on_read;         /* What it writes depends on its read (ordering.h). */
     bool follows_read;            /* An earlier command of its MULTI only reads the key. */
-    bool second_try;              /* Its next batch merges (ordering.h). */
+    bool downgraded;              /* Its next batch merges (ordering.h). */
     bool needs_read;              /* A write without a read (fast_path.h) was not enough for it. */
     bool maybe_stored;            /* An earlier write for this job may have been stored. */
     bool spared;                  /* It is a renewal that stores nothing (lazy_renewal.h). */
@@ -283,10 +283,10 @@ void job_reserve_key (job_t *self);
 /*  A tag of another size is ignored. */
 void job_keep_tag (job_t *self, bytes_t tag);
 void job_set_spared (job_t *self, bool spared);
-void job_set_second_try (job_t *self, bool second_try);
+void job_set_downgraded (job_t *self, bool downgraded);
 void job_require_read (job_t *self);
 void job_note_maybe_stored (job_t *self);
-/*  The job's write may be stored, and its command gets no second try. */
+/*  The job's write may be stored, and its command is not downgraded. */
 void job_note_doubt (job_t *self);
 
 /* ---- the gateway, and a connection ---- */

@@ -12,7 +12,7 @@ bool watched_key_is (const watched_key_t *self, unsigned database, bytes_t name)
 void watched_key_clear (watched_key_t *self)
 {
     bytes_clear (&self->name);
-    self->tagged = false;
+    self->has_tag = false;
 }
 
 static void s_compare (action_t *action, key_copy_t *key)
@@ -54,13 +54,13 @@ static bool s_prepare (job_t *job)
     watched_key_t *self = &job->caller->watched;
     action_t *action = &job->action;
     bytes_t name = action->words[1];
-    bool single = !self->tagged || watched_key_is (self, job->database, name);
+    bool single = !self->has_tag || watched_key_is (self, job->database, name);
     for (size_t i = 2; i < action->count; i++)
         single = single && bytes_equal (action->words[i], name);
     if (!single)
         return resp_error (&action->reply, RESP_REFUSED "a connection can WATCH only one key; keep "
                                                         "the data in the fields of one hash");
-    if (self->tagged) { /* A repeated WATCH keeps the tag of the first one. */
+    if (self->has_tag) { /* A repeated WATCH keeps the tag of the first one. */
         resp_status (&action->reply, "OK");
         return false;
     }
@@ -73,8 +73,8 @@ static bool s_prepare (job_t *job)
 static void s_watch (action_t *action, key_copy_t *key)
 {
     watched_key_t *self = &((job_t *) action)->caller->watched;
-    self->tagged = key->read->tag.size == sizeof self->tag;
-    if (self->tagged)
+    self->has_tag = key->read->tag.size == sizeof self->tag;
+    if (self->has_tag)
         memcpy (self->tag, key->read->tag.data, sizeof self->tag);
     resp_status (&action->reply, "OK");
 }

@@ -9,7 +9,7 @@
 typedef struct {
     bytes_t name; /* It is owned, and empty if no key is watched. */
     unsigned database;
-    bool tagged; /* `tag` is set. If not, WATCH has failed, and an EXEC on the key aborts. */
+    bool has_tag; /* `tag` is set. If not, WATCH has failed, and an EXEC on the key aborts. */
     uint8_t tag[LIMIT_TAG_BYTES];
 } watched_key_t;
 
