@@ -73,10 +73,10 @@ struct cw_client {
         uint64_t looked_ms;       /* when the idle given links were last read */
     } members;                    /* for failover.c */
     struct {
-        uint64_t reduced_ms; /* Until then, no read is hedged. */
-        uint64_t spent_ms;   /* Until then, one `overloaded` speaks for all nodes. */
-    } retry_budget;          /* for retry.c */
-    uint64_t upload_pace;    /* as in try_limits.h */
+        uint64_t reduced_until_ms; /* Until then, no read is hedged. */
+        uint64_t spent_until_ms;   /* Until then, one `overloaded` speaks for all nodes. */
+    } retry_budget;                /* for retry.c */
+    uint64_t upload_pace;          /* as in try_limits.h */
     int timeout_ms;
     uint64_t id; /* of the last try; starts at a random number */
     cw_traffic_t traffic;

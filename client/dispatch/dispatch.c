@@ -343,7 +343,7 @@ static bool s_may_hedge (const dispatch_t *job, const cw_client_t *client, uint6
 {
     if (job->request.kind != TRY_READ || job->hedged.id != 0)
         return false;
-    return job->status != CW_OVERLOADED && now_ms >= client->retry_budget.reduced_ms;
+    return job->status != CW_OVERLOADED && now_ms >= client->retry_budget.reduced_until_ms;
 }
 
 /*  Decides how the try at the chosen link is watched. */

@@ -10,8 +10,8 @@
 #include "client/routing/health_check.h"
 #include "messages/credentials.h"
 
-/*  A call tries at most this many nodes beyond those of cw_new. Without the limit, one refusal in a
- *  large overloaded cluster could cause a thousand more requests. */
+/*  A pass is interrupted after about this many nodes beyond those of cw_new. Without the limit, one
+ *  refusal in a large overloaded cluster could cause a thousand more requests. */
 #define EXTRA_NODES_COUNT 8u
 #define SPILLS_COUNT 2u /* learned members that get a call which the given nodes have refused */
 /*  A pass that ends as `overloaded` reduces the retry budget for REDUCED_MS. A second one in that
@@ -36,6 +36,9 @@ const retry_rule_t retry_rules[TRY_OUTCOMES_COUNT] = {
 /* clang-format on */
 
 /* ---- the nodes that were asked ---- */
+
+/*  The links below a job's `link_count` are those that its pass asks. A link from there on leads to
+ *  an owner of the key, or to a learned member. Several links may lead to one node. */
 
 static uint64_t s_bit (const dispatch_t *job, size_t link)
 {
@@ -190,9 +193,9 @@ static bool s_has_healthy_node (const dispatch_t *job, const cw_client_t *client
            link_state (&client->links[next], now_ms) <= NODE_SLOW;
 }
 
-/*  A node has refused the read before a write, and has told its *absence*: how likely it is that
- *  the key does not exist. But another node may be on the large side of a network partition. Each
- *  is asked once at most, and the write keeps two thirds of the time. */
+/*  A node without a quorum has refused the read before a write, and has found no value. Its
+ *  `absence` says how likely it is that the key does not exist. Another node may have a quorum, so
+ *  each is asked once at most. The write keeps two thirds of the time. */
 static retry_step_t s_ask_another_about_absence (dispatch_t *job, cw_client_t *client,
                                                  uint64_t now_ms)
 {
@@ -211,11 +214,11 @@ static retry_step_t s_ask_another_about_absence (dispatch_t *job, cw_client_t *c
 static retry_step_t s_spend_budget (const dispatch_t *job, cw_client_t *client, retry_step_t step,
                                     uint64_t now_ms)
 {
-    if (now_ms >= client->retry_budget.spent_ms && step == RETRY_NOW)
+    if (now_ms >= client->retry_budget.spent_until_ms && step == RETRY_NOW)
         return step;
-    if (now_ms < client->retry_budget.reduced_ms)
-        client->retry_budget.spent_ms = now_ms + SPENT_MS;
-    client->retry_budget.reduced_ms = now_ms + REDUCED_MS;
+    if (now_ms < client->retry_budget.reduced_until_ms)
+        client->retry_budget.spent_until_ms = now_ms + SPENT_MS;
+    client->retry_budget.reduced_until_ms = now_ms + REDUCED_MS;
     if (job->in_doubt)
         return step;
     return job->persists && job->pace != PACE_SHEDS ? RETRY_AFTER_PAUSE : RETRY_NEVER;
@@ -223,10 +226,10 @@ static retry_step_t s_spend_budget (const dispatch_t *job, cw_client_t *client, 
 
 uint32_t retry_rest_ms (const dispatch_t *job, const cw_client_t *client, uint64_t now_ms)
 {
-    if (!job->blocking || now_ms >= MIN (client->retry_budget.spent_ms, job->deadline_ms))
+    if (!job->blocking || now_ms >= MIN (client->retry_budget.spent_until_ms, job->deadline_ms))
         return 0;
     uint32_t mean_ms = (uint32_t) MIN (job->timeout_ms / 4, REST_MS);
-    uint64_t rest_ms = mean_ms / 2 + client->id % (mean_ms + 1); /* Clients differ in their ids. */
+    uint64_t rest_ms = mean_ms / 2 + client->id % (mean_ms + 1); /* The ids begin at random. */
     return (uint32_t) MIN (rest_ms, job->deadline_ms - now_ms);
 }
 
@@ -271,7 +274,7 @@ static void s_note_doubt (dispatch_t *job, const cw_client_t *client, failed_try
     if (!rule->stored || !failed.sent || !job->request.write)
         return;
     job->in_doubt = true;
-    /* Only the frozen node may know whether it has counted an increment, and it may resume. */
+    /* Only the frozen node may know whether it has applied an increment, and it may resume. */
     if (job->counter.needed && failed.outcome == TRY_TIMED_OUT)
         job->persists = true;
     if (rule->next == NEXT_SAME_ONCE && !was_repeat && s_node_responds (job, client))

@@ -37,7 +37,8 @@ uint64_t try_queue_bytes_ahead (const try_queue_t *self, const dispatch_t *job)
     return bytes;
 }
 
-/*  A library pings only for a try that could go elsewhere, if only to a new connection. */
+/*  A service (client.h) checks the health of its nodes all the time. Any other client pings only if
+ *  the try could move to another node, or to a new connection. */
 static bool s_needs_pings (const dispatch_t *job, const cw_client_t *client)
 {
     if (client->service)
@@ -79,9 +80,9 @@ void try_queue_take_other_reply (const try_queue_t *self, link_t *link, const wr
                                  uint64_t now_ms)
 {
     const dispatch_t *oldest = TAILQ_FIRST (&self->flying);
-    bool is_about_key =
+    bool is_data_reply =
         head->context.size > 0 || bytes_equal (head->status, bytes_text ("overloaded"));
-    if (oldest && is_about_key && (int64_t) (link_read_id (head->id) - oldest->try.id) < 0)
+    if (oldest && is_data_reply && (int64_t) (link_read_id (head->id) - oldest->try.id) < 0)
         link->watch.progress_ms = now_ms;
 }
 
@@ -168,8 +169,8 @@ static uint64_t s_probe (try_queue_t *self, link_t *link, cw_client_t *client, u
 
 /*  If a ping has no answer after a third of `silent_ms`, looks for a node that can take the tries
  *  (dispatch_leaves_ready_link). Returns when to call this again. */
-static uint64_t s_ping_others (const try_queue_t *self, const link_t *link, size_t count,
-                               cw_client_t *client, uint64_t now_ms)
+static uint64_t s_ping_alternatives (const try_queue_t *self, const link_t *link, size_t count,
+                                     cw_client_t *client, uint64_t now_ms)
 {
     const dispatch_t *job = TAILQ_EMPTY (&self->held) ? TAILQ_LAST (&self->flying, queue)
                                                       : TAILQ_LAST (&self->held, queue);
@@ -189,7 +190,7 @@ void try_queue_watch (try_queue_t *queues, link_t *links, size_t count, cw_clien
                       uint64_t now_ms, uint64_t *due_ms)
 {
     /* A blocking call watches a single link, which may be any of the client's. */
-    size_t others = links == client->links && count > 1 ? count : client->count;
+    size_t link_count = links == client->links && count > 1 ? count : client->count;
     for (size_t i = 0; i < count; i++)
         if (health_check_watch (client, &links[i], s_oldest_wait (&queues[i], client), now_ms))
             *due_ms = 0;
@@ -197,8 +198,9 @@ void try_queue_watch (try_queue_t *queues, link_t *links, size_t count, cw_clien
         uint64_t probe_ms = s_probe (&queues[i], &links[i], client, now_ms);
         uint64_t ping_ms =
             health_check_due_ms (client, &links[i], s_oldest_wait (&queues[i], client));
-        uint64_t others_ms = s_ping_others (&queues[i], &links[i], others, client, now_ms);
-        *due_ms = MIN (MIN (*due_ms, others_ms), MIN (probe_ms, ping_ms));
+        uint64_t alternatives_ms =
+            s_ping_alternatives (&queues[i], &links[i], link_count, client, now_ms);
+        *due_ms = MIN (MIN (*due_ms, alternatives_ms), MIN (probe_ms, ping_ms));
     }
 }
 

@@ -233,9 +233,9 @@ Test (failover, busy_nodes_get_fewer_tries)
     for (size_t i = 0; i < 3; i++)
         cr_expect_eq (s_get (client), CW_OVERLOADED);
     const dispatch_t call = {.timeout_ms = TIMEOUT_MS, .blocking = true, .deadline_ms = UINT64_MAX};
-    uint32_t rest_ms = retry_rest_ms (&call, client, client->retry_budget.spent_ms - 1);
+    uint32_t rest_ms = retry_rest_ms (&call, client, client->retry_budget.spent_until_ms - 1);
     cr_expect (rest_ms >= 250 && rest_ms <= 750);
-    cr_expect_eq (retry_rest_ms (&call, client, client->retry_budget.spent_ms), 0);
+    cr_expect_eq (retry_rest_ms (&call, client, client->retry_budget.spent_until_ms), 0);
     cw_destroy (&client);
     server_stop (busy[0]);
     server_stop (busy[1]);
