@@ -219,13 +219,13 @@ def record(folder, layout):
 
 
 def recorded(name):
-    """The recorded files of this name, of all versions. With FORMATS=ends, only of the first and the last."""
+    """The recorded files of this name, of the first and the last version. FORMATS names another one: each takes minutes."""
     versions = sorted(glob.glob(os.path.join(SOURCE, "tests/formats/[0-9]*")),
                       key=lambda path: [int(part) for part in os.path.basename(path).split(".")])
-    if os.environ.get("FORMATS") == "ends":
-        del versions[1:-1]
+    wanted = os.environ.get("FORMATS")
+    versions = [version for version in versions if os.path.basename(version) == wanted] if wanted else [versions[0], versions[-1]]
     found = [file for version in versions for file in sorted(glob.glob(os.path.join(version, "**", name), recursive=True))]
-    assert found, name
+    assert found or (wanted and versions), name  # An older version lacks some kinds of files.
     return found
 
 
