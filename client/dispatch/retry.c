@@ -10,7 +10,7 @@
 #include "client/routing/health_check.h"
 #include "messages/credentials.h"
 
-/*  A pass is interrupted after about this many nodes beyond those of cw_new. Without the limit, one
+/*  A blocking call's pass ends after about this many nodes beyond those of cw_new. Otherwise one
  *  refusal in a large overloaded cluster could cause a thousand more requests. */
 #define EXTRA_NODES_COUNT 8u
 #define SPILLS_COUNT 2u /* learned members that get a call which the given nodes have refused */
@@ -107,7 +107,7 @@ static bool s_is_unasked_member (const dispatch_t *job, size_t link)
     return link >= job->link_count && !s_has_asked (job, link);
 }
 
-/*  Nodes that stop or start say nothing about the cluster, so each member may stand in for them. */
+/*  A node that stops or starts is no sign of a lost quorum, so each member may stand in for it. */
 static dispatch_spill_mode_t s_spill_to_any (dispatch_t *job, cw_client_t *client, uint64_t now_ms)
 {
     job->pass.spill.until_ms = now_ms + FAILOVER_CONNECT_MS;
@@ -161,7 +161,8 @@ static retry_step_t s_advance_pass (dispatch_t *job, cw_client_t *client, uint64
         return RETRY_NOW;
     uint32_t refusals = job->refusals;
     if (responsive < job->node_count && health_check_lacks_majority (client, job->node_count)) {
-        /* Without a refusal that says otherwise, mostly silent nodes mean a lost majority. */
+        /* `lacked_time` begins as true. Mostly silent nodes disprove it, unless a refusal has come
+         * and said otherwise. Only a refusal sets `message`. */
         if (!job->message)
             job->lacked_time = false;
         /* A request that needs a majority is then not worth a second pass. */
@@ -210,7 +211,9 @@ static retry_step_t s_ask_another_about_absence (dispatch_t *job, cw_client_t *c
     return s_spill (job, client, WAIT_BRIEF, now_ms) ? RETRY_NOW : RETRY_NEVER;
 }
 
-/*  Returns the step after `overloaded`, in place of the `step` that the pass would take. */
+/*  Returns the step after `overloaded`, in place of the `step` that the pass would take. The budget
+ *  is two deadlines. While it is reduced, no read is hedged. While it is spent, one refusal ends a
+ *  pass. */
 static retry_step_t s_spend_budget (const dispatch_t *job, cw_client_t *client, retry_step_t step,
                                     uint64_t now_ms)
 {

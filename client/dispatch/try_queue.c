@@ -60,7 +60,7 @@ static health_wait_t s_oldest_wait (const try_queue_t *self, const cw_client_t *
 
 /* ---- replies ---- */
 
-/*  A node that is cut off from its peers gives one of these three statuses. */
+/*  Returns false for the three statuses that a node gives if it is cut off from its peers. */
 static bool s_shows_progress (bytes_t status)
 {
     return !bytes_equal (status, bytes_text ("timeout")) &&
@@ -189,8 +189,9 @@ static uint64_t s_ping_alternatives (const try_queue_t *self, const link_t *link
 void try_queue_watch (try_queue_t *queues, link_t *links, size_t count, cw_client_t *client,
                       uint64_t now_ms, uint64_t *due_ms)
 {
-    /* A blocking call watches a single link, which may be any of the client's. */
-    size_t link_count = links == client->links && count > 1 ? count : client->count;
+    /* These links may be pinged in place of a silent one. A blocking call watches a single link,
+     * and has all of the client's as alternatives. */
+    size_t alternative_count = links == client->links && count > 1 ? count : client->count;
     for (size_t i = 0; i < count; i++)
         if (health_check_watch (client, &links[i], s_oldest_wait (&queues[i], client), now_ms))
             *due_ms = 0;
@@ -199,7 +200,7 @@ void try_queue_watch (try_queue_t *queues, link_t *links, size_t count, cw_clien
         uint64_t ping_ms =
             health_check_due_ms (client, &links[i], s_oldest_wait (&queues[i], client));
         uint64_t alternatives_ms =
-            s_ping_alternatives (&queues[i], &links[i], link_count, client, now_ms);
+            s_ping_alternatives (&queues[i], &links[i], alternative_count, client, now_ms);
         *due_ms = MIN (MIN (*due_ms, alternatives_ms), MIN (probe_ms, ping_ms));
     }
 }
@@ -282,6 +283,7 @@ uint64_t try_queue_flying_expiry_ms (const try_queue_t *self, const dispatch_t *
                                      const cw_client_t *client, uint64_t now_ms)
 {
     const link_t *link = &client->links[job->link];
+    /* `kept_until_ms` is the earliest time to give the try up. It is 0 except for a plain write. */
     if (dispatch_leaves_ready_link (job, client, now_ms))
         return job->try.kept_until_ms; /* The node does not respond, and another one does. */
     if (job->try.id == self->refused_id)

@@ -21,7 +21,7 @@
 /*  The max of input that is read ahead of the parser. It also limits the unsent replies of a
  *  subscriber, and those of a connection before AUTH. */
 #define INPUT_BYTES 65536u
-#define INPUT_BYTES_PER_STALLED_MS 16384u /* added to INPUT_BYTES: s_has_room_for_input */
+#define INPUT_BYTES_PER_STALLED_MS 16384u /* added to INPUT_BYTES: s_may_read */
 /*  While a connection's jobs hold so many bytes of requests, no further command is parsed. */
 #define RUNNING_BYTES (4u << 20)
 #define FIRST_WINDOW_COUNT 16u /* jobs that a new connection may run at once */
@@ -60,8 +60,8 @@ typedef struct connection {
     resp_parser_t parser;
     job_t *next_job;            /* It is parsed, and waits to be started. */
     size_t job_count;           /* the length of caller.jobs */
-    size_t held_bytes;          /* in its buffers, as counted in `held_total` */
-    uint64_t *held_total;       /* `before_auth_bytes` before AUTH, then `figures.held_bytes` */
+    size_t buffer_bytes;        /* in its buffers, as counted in `charged_total` */
+    uint64_t *charged_total;    /* `before_auth_bytes` before AUTH, then `figures.held_bytes` */
     uint64_t unparsed_since_ms; /* 0: all its input is parsed */
     uint64_t opened_ms;
     uint64_t dismissed_ms; /* when connections_dismiss has asked it to end; 0: never */
@@ -128,12 +128,12 @@ static void s_account (connection_t *self)
     caller->unsent_bytes = evbuffer_get_length (self->replies);
     if (self->stream)
         caller->unsent_bytes += evbuffer_get_length (bufferevent_get_output (self->stream));
-    *self->held_total -= self->held_bytes;
+    *self->charged_total -= self->buffer_bytes;
     if (!caller->before_auth)
-        self->held_total = &caller->service->figures.held_bytes;
-    self->held_bytes = caller->unsent_bytes + evbuffer_get_length (self->input) +
-                       self->parser.line.size + self->parser.words.size;
-    *self->held_total += self->held_bytes;
+        self->charged_total = &caller->service->figures.held_bytes;
+    self->buffer_bytes = caller->unsent_bytes + evbuffer_get_length (self->input) +
+                         self->parser.line.size + self->parser.words.size;
+    *self->charged_total += self->buffer_bytes;
 }
 
 /* ---- commands ---- */
@@ -194,13 +194,14 @@ static job_t *s_parse (connection_t *self)
     return job;
 }
 
+/*  Returns true if the connection's replies exceed their limit on memory. */
 static bool s_has_too_many_replies (const caller_t *caller)
 {
     return caller_is_over (caller, caller->unsent_bytes + caller->reply_bytes);
 }
 
 /*  Returns true if the connection may parse a further command. */
-static bool s_has_room (const connection_t *self)
+static bool s_may_parse (const connection_t *self)
 {
     const caller_t *caller = &self->caller;
     if (!s_is_serving (self) || s_has_too_many_replies (caller) ||
@@ -236,7 +237,7 @@ static bool s_step (connection_t *self)
     }
     if (!self->next_job && s_is_due_to_close (self))
         caller_close_after_reply (caller);
-    if (!self->next_job && s_has_room (self) && caller_has_time (caller))
+    if (!self->next_job && s_may_parse (self) && caller_has_time (caller))
         self->next_job = s_parse (self);
     if (!self->next_job || (self->next_job->command.exclusive && job) || caller->script_fetches > 0)
         return false;
@@ -286,7 +287,7 @@ static bool s_is_blocked_on_output (const caller_t *caller)
  *  all before it reads. So the longer a stall lasts, the more input is read, until s_evict ends it.
  *  A client that goes on reading is only slowed. The kernel tells the length of the stall, because
  *  a slow reader makes the socket writable much less often than it takes data. */
-static bool s_has_room_for_input (const connection_t *self)
+static bool s_may_read (const connection_t *self)
 {
     size_t bytes = evbuffer_get_length (self->input);
     struct tcp_info info = {0};
@@ -300,9 +301,10 @@ static void s_update_reading (connection_t *self)
 {
     connections_t *all = self->connections;
     const caller_t *caller = &self->caller;
-    bool reads = self->socket_state == SOCKET_OPEN && s_has_room_for_input (self);
+    bool reads = self->socket_state == SOCKET_OPEN && s_may_read (self);
     bool large =
-        self->held_bytes - caller->unsent_bytes + caller->request_bytes > SMALL_REQUEST_BYTES;
+        self->buffer_bytes - caller->unsent_bytes + caller->request_bytes > SMALL_REQUEST_BYTES;
+    /* It keeps its permit while its request is large. Otherwise it queues if memory is short. */
     if (!caller->before_auth && !(large && self->queue_entry.queue == &all->with_permit))
         queue_entry_move (&self->queue_entry, reads && large && service_is_tight (all->service)
                                                   ? &all->awaiting_permit
@@ -396,8 +398,8 @@ static bool s_work (connection_t *self)
             break;
         s_flush (self);
     }
-    if (caller->before_auth && self->stream && self->held_bytes > AUTH_REQUEST_BYTES &&
-        *self->held_total > BEFORE_AUTH_BYTES) {
+    if (caller->before_auth && self->stream && self->buffer_bytes > AUTH_REQUEST_BYTES &&
+        *self->charged_total > BEFORE_AUTH_BYTES) {
         caller->service->figures.evicted++;
         s_abort (self);
     }
@@ -500,7 +502,7 @@ void connections_accept (connections_t *self, int socket, bool on_sentinel_port)
                                  .connections = self,
                                  .opened_ms = clock_now_ms (),
                                  .active_ms = clock_now_ms (),
-                                 .held_total = &self->before_auth_bytes,
+                                 .charged_total = &self->before_auth_bytes,
                                  .stream = wrapped,
                                  .input = evbuffer_new (),
                                  .replies = evbuffer_new ()};
@@ -546,7 +548,7 @@ static bool s_evict (connections_t *self)
     for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link)) {
         if ((!one->stream && !s_is_serving (one)) || one->caller.before_auth)
             continue;
-        size_t bytes = one->held_bytes + one->caller.request_bytes + one->caller.reply_bytes;
+        size_t bytes = one->buffer_bytes + one->caller.request_bytes + one->caller.reply_bytes;
         sum += bytes;
         if (bytes > max) {
             max = bytes;

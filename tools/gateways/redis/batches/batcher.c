@@ -49,7 +49,7 @@ static void s_on_reply (order_t *order)
     if (served || status == CW_OVERLOADED)
         batcher->heard_ms = now_ms;
     batch_note_wait (self);
-    if (self->queue->entry.flow->kind != FLOW_SMALL) /* Small ones go by the limit alone. */
+    if (self->queue->entry.flow->kind != FLOW_SMALL) /* Small ones have concurrency_limit. */
         fair_queue_take (&batcher->due, &self->queue->entry, &order->job, self->sent_us / 1000,
                          now_ms);
     batch_note_catching_up (self);
@@ -71,7 +71,7 @@ static bool s_is_withdrawn (const order_t *order)
 }
 
 /*  Returns true if the request has failed only because the nodes are slow or silent, and its jobs
- *  wait on for that, as those of sessions do. It notes that *stall* in the jobs (lanes.h). */
+ *  wait on, as those on a key of --sessions do. It notes that *stall* in the jobs (lanes.h). */
 static bool s_note_stall (const batch_t *self)
 {
     return lanes_note_stall (batch_first_job (self), self->job_count, &self->order.job);
@@ -276,9 +276,9 @@ static void s_resend (batch_t *self)
     s_send (self, self->order.call.op, s_on_write_reply);
 }
 
-/*  Returns true if a write of unknown outcome has lost one of its clients, and the jobs of the
- *  others may run again. A SET without a condition may: it replaces what it has stored. A read
- *  before it may not, because it could see that write. */
+/*  Returns true if a write of unknown outcome has a client that has left, and the jobs of the
+ *  other clients may run again. They may if each of their writes is a SET without a condition, as
+ *  it replaces what it has stored. No read may precede it, because that could see the write. */
 static bool s_others_may_rerun (const batch_t *self)
 {
     bool has_read = false;
@@ -299,7 +299,7 @@ typedef enum {
     FAILURE_COUNTER_LIMIT,  /* One node's share of a counter may be at its limit. */
     FAILURE_KEY_FULL,       /* The key is still full after all repeats. */
     FAILURE_DISAGREEMENT,   /* The write still misses the key that its read finds. */
-    FAILURE_STALL,          /* The nodes are slow or silent, and the key is a session. */
+    FAILURE_STALL,          /* The nodes are slow or silent, and the key is of --sessions. */
     FAILURE_ABANDONED,      /* A stall with an unknown outcome, and a client has left. */
     FAILURE_IN_DOUBT,       /* The outcome is unknown, and a resend does no harm. */
     FAILURE_NO_MAJORITY,    /* ordering.h says which jobs are downgraded. */
@@ -466,7 +466,7 @@ static void s_write (batch_t *self)
         return;
     }
     bool conditional = s_is_decided_write (self);
-    /* With `merge`, the write replaces this context, and other values stay as its siblings. */
+    /* With the field `merge`, a decided write replaces this context, and keeps other values. */
     const bytes_t *replaced =
         s_ignores_undecided_writes (self) ? &self->read.context : self->copy.covered;
     if (conditional && replaced) {
