@@ -176,8 +176,8 @@ class Checkers(harness.Case):
             return self.said(0, "-ec", "git init -q; git add .; git -c user.name=a -c user.email=a@example.org commit -qm a; "
                              "git rev-parse HEAD").split()[-1]
 
-        def chosen():
-            return self.said(0, "-c", "python3 '%s/tests/tidy/choose.py' core/*" % SOURCE, TIDY_SHARE="4", TIDY_TURN="3").split()
+        def chosen(**more):
+            return self.said(0, "-c", "python3 '%s/tests/tidy/choose.py' core/*" % SOURCE, TIDY_SHARE="4", TIDY_TURN="3", **more).split()
         self.write("tests/releases/commits", "1.0 none\n")
         files = {"core/a.c": "", "core/b.c": "", "core/c.c": '#include "core/c.h"\n', "core/c.h": '#include "deep.h"\n',
                  "core/deep.h": "", "core/turn.c": ""}
@@ -192,6 +192,11 @@ class Checkers(harness.Case):
         commit({"tests/releases/commits": "1.1 %s\n" % commit({"core/b.c": "int b;\n" * 9})})
         self.said(0, "-c", "git mv core/b.c core/moved.c && echo '#include <stdio.h>' >>core/moved.c")
         self.assertEqual(chosen(), ["core/turn.c"], "a file that has only moved")
+        commit({"tests/releases/commits": "1.2 %s\n" % commit({"core/a.c": "int a, b = a;\n"})})
+        for text, renamed in ("int c, /* new */ b = c;\n", True), ("int a, b = b;\n", False), ("int c, c = c;\n", False), ("int a, b = 1;\n", False):
+            self.write("core/a.c", text)
+            self.assertIn("core/a.c", chosen())
+            self.assertEqual("core/a.c" not in chosen(TIDY_RENAMED="skip"), renamed, text)
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@ A clone does not know which of its commits are new, but the last release has pas
 - each .c file that differs from the last release, in more than its place and its includes;
 - for each header that differs, a file that includes it: that of its module, if there is one. If none does, the header itself;
 - one in TIDY_SHARE of all, which TIDY_TURN chooses. They show what a changed header or check means for other files.
+With TIDY_RENAMED=skip, new names and comments are no difference either. No check reads them.
 If git lacks the last release, all are chosen.
 """
 import os
@@ -13,6 +14,7 @@ import sys
 from pathlib import Path
 
 INCLUDE = re.compile(r'^# *include [<"]([^">]+)', re.M)
+TOKEN = re.compile(r'''^# *include.*?$|/\*.*?\*/|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|\w+|[^\s\\]''', re.M | re.S)
 SHARE = 16
 
 
@@ -33,6 +35,22 @@ def included(files: list[str]) -> dict[str, set[str]]:
     return found
 
 
+def tokens(text: str) -> list[str]:
+    return [token for token in TOKEN.findall(text) if not re.match(r'/\*|# *include', token)]
+
+
+def is_only_renamed(release: str, file: str) -> bool:
+    """Whether each name that differs from the release has one new name, which the file did not have."""
+    try:
+        old = tokens('\n'.join(git('show', f'{release}:{file}')))
+    except subprocess.CalledProcessError:
+        return False
+    new, known = tokens(Path(file).read_text()), set(old)
+    pairs = {(before, now) for before, now in zip(old, new) if before != now}
+    return (len(old) == len(new) and len(pairs) == len({now for _, now in pairs})
+            and all(before.isidentifier() and now.isidentifier() and now not in known for before, now in pairs))
+
+
 def choose(files: list[str]) -> list[str]:
     sources = [file for file in files if file.endswith('.c')]
     release = Path('tests/releases/commits').read_text().split()[-1]
@@ -41,6 +59,8 @@ def choose(files: list[str]) -> list[str]:
         changed = {*(line[4:] for line in edits if line.startswith('+++ ')), *git('ls-files', '--others', '--exclude-standard')}.intersection(files)
     except (OSError, subprocess.CalledProcessError):
         return sources
+    if os.environ.get('TIDY_RENAMED') == 'skip':
+        changed = {file for file in changed if not is_only_renamed(release, file)}
     share, turn = int(os.environ.get('TIDY_SHARE') or SHARE), int(os.environ.get('TIDY_TURN') or 0)
     chosen = changed.intersection(sources)
     reads = included(files)
