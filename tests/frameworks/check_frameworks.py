@@ -137,6 +137,10 @@ class Frameworks(ClusterCase):
 
     def follow(self, title, name, command):
         self.refusals(title, name, command)
+        self.kills(title, name, command)
+
+    def kills(self, title, name, command):
+        """Visitors log in and out while one node after another is dead."""
         cluster = self.new_cluster(3, partitions=4)
         cluster.start()
         gateway, address = self.start(title, cluster.nodes, name, command)
@@ -429,8 +433,11 @@ class Frameworks(ClusterCase):
         self.follow("Flask", "flask_shop.py", sys.executable)
 
     def test_php(self):
-        for locks in 0, 1:
-            self.follow("PHP", "shop.php", PHP % ("-c recipe -d redis.session.locking_enabled=%d" % locks))
+        self.follow("PHP", "shop.php", PHP % "-c recipe")
+
+    def test_php_with_locks(self):
+        """It gets no refusals, because phpredis 5.3 with locks may crash PHP after one. The recipe warns of that."""
+        self.kills("PHP", "shop.php", PHP % "-c recipe -d redis.session.locking_enabled=1")
 
     def test_symfony(self):
         self.follow("Symfony", "symfony.php", PHP % "")
