@@ -158,9 +158,9 @@ class Cluster:
         return all(reach.get(shard.name) is False for reach in map(self.reach, shards_of([node])) for shard in shards_of([other]))
 
     def reach(self, node):
-        """Of each member whether this node reaches it; nothing where the node is silent."""
-        status = ask(node, 1, op="status")
-        return {member["name"]: member["reachable"] for member in status["members"]} if status else {}
+        """Of each member whether this node reaches it; nothing if the node is silent, or refuses."""
+        status = ask(node, 1, op="status") or {}
+        return {member["name"]: member["reachable"] for member in status.get("members", ())}
 
     def kill(self, nodes=None):
         """SIGKILL to all of them before any is waited for."""
