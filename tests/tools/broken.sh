@@ -40,11 +40,12 @@ for name in "$@"; do
         esac
         TMPDIR=$work "$work/cartwheel" --filter "${test##*/}/*" >"$work/log" 2>&1 || true
     fi
-    if grep -qE '^AssertionError: .*against the model|: Assertion [Ff]ailed|\.[ch]:[0-9]+: failed: ' "$work/log"; then
+    # unittest puts a message behind the difference of two values, which may have several lines.
+    if grep -qE '(^AssertionError: .*| : )against the model|: Assertion [Ff]ailed|\.[ch]:[0-9]+: failed: ' "$work/log"; then
         echo "caught $name by $test"
     else
         echo "FAILED $name: $test did not catch it"
-        tail -n 5 "$work/log" | sed 's/^/    /'
+        tail -n 40 "$work/log" | sed 's/^/    /'
         status=1
     fi
 done
