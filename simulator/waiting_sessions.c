@@ -1,6 +1,7 @@
 /*  waiting_sessions.c - see waiting_sessions.h. Each command has a connection of its own. */
 #include "waiting_sessions.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -218,6 +219,7 @@ static uint32_t s_time_out (sim_t *sim, uint32_t oldest)
 static void s_play_burst (sim_t *sim, uint32_t capacity)
 {
     waiting_sessions_t *self = sim->waiting_sessions;
+    assert (capacity > 0);
     uint32_t oldest = self->count;
     uint64_t began_us = sim->now_us;
     while (sim->now_us < began_us + BURST_US && !sim->failed) {
@@ -251,7 +253,7 @@ static void s_play (sim_t *sim)
         s_play_stall (sim, stall);
     uint32_t capacity = s_measure_capacity (sim);
     scene_reach (sim, capacity > 0, "pages succeed");
-    if (!sim->failed)
+    if (capacity > 0 && !sim->failed)
         s_play_burst (sim, capacity);
     gateways_stop (sim);
     free (self);

@@ -283,8 +283,8 @@ Test (failed_tries, a_slow_failure_counts_only_at_a_given_node)
 Test (failed_tries, a_pass_over_64_nodes_ends_with_the_last)
 {
     char endpoints[2 * 64 + 1] = "";
-    for (int i = 0; i < 64; i++)
-        memcpy (endpoints + 2 * i, "a ", 2);
+    for (size_t i = 0; i < sizeof endpoints - 1; i++)
+        endpoints[i] = i % 2 ? ' ' : 'a';
     s_begin (endpoints);
     s_job.persists = true;
     for (size_t i = 0; i < 64; i++) {
