@@ -2,12 +2,11 @@
 """test_older_releases.py - real builds of releases before the last one: their commands, gateways and stopped clusters
 work with this version, and their running nodes are refused.
 
-`make release-0.4.0` builds one, and so on up to 0.8.0. test_formats.py opens their folders.
+`make release-0.4.0` builds one. They are 0.4.0 to 0.8.0, and 0.10.0. test_formats.py opens their folders.
 """
 import os
 import re
 import subprocess
-import unittest
 
 import harness
 import releases
@@ -128,11 +127,10 @@ class OlderReleases(ClusterCase):
                 self.expect_everywhere(cluster, b"before", b"meanwhile")
                 cluster.stop()
 
-    @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
     def test_a_cluster_of_080_is_upgraded_in_two_steps(self):
         cluster = self.begin(*[self.program("0.8.0")] * 3)
         keys, owners = [], ask(cluster[0], op="ring")["owners"]
-        for program in releases.LAST, None:
+        for program in self.program("0.10.0"), None:
             for node in cluster.nodes:
                 self.launch(node, program)
                 cluster.wait_ready()
