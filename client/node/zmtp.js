@@ -167,7 +167,18 @@ export class Connection {
 
   get #mechanism () { return this.#curve ? "CURVE\0" : "NULL\0\0"; }
 
+  /** See s_is_self_connected in client/transport/channel.c. */
+  get #isSelfConnected () {
+    const { localAddress, localPort, remoteAddress, remotePort } = this.#socket;
+    return localPort !== undefined && localPort === remotePort && localAddress === remoteAddress;
+  }
+
   #begin () {
+    if (this.#isSelfConnected) {
+      this.#socket.resetAndDestroy?.(); // A reset frees the node's port at once. It needs Node.js 18.3.
+      this.#fail(Object.assign(new Error("the socket is connected to itself"), { code: "ECONNREFUSED" }));
+      return;
+    }
     clearTimeout(this.#timer);
     this.#timer = this.#limit(HANDSHAKE_MS);
     this.#phase = "greeting";

@@ -227,9 +227,25 @@ static void s_set (int fd, int level, int name, int value)
     setsockopt (fd, level, name, &value, sizeof value); /* a failure only costs speed */
 }
 
+/*  If nothing listens on a port of this machine, the kernel may choose that port as the source of
+ *  a connection to it. TCP then connects the socket to itself. */
+static bool s_is_self_connected (int fd)
+{
+    struct sockaddr_storage own = {0}, peer = {0};
+    return getsockname (fd, (struct sockaddr *) &own, &(socklen_t){sizeof own}) == 0 &&
+           getpeername (fd, (struct sockaddr *) &peer, &(socklen_t){sizeof peer}) == 0 &&
+           memcmp (&own, &peer, sizeof own) == 0;
+}
+
 /*  From here on, only calls without MSG_DONTWAIT block, for RECEIVE_MS at most. */
 static void s_established (channel_t *self)
 {
+    if (s_is_self_connected (self->fd)) { /* A reset frees the node's port at once. */
+        const struct linger none = {.l_onoff = 1};
+        setsockopt (self->fd, SOL_SOCKET, SO_LINGER, &none, sizeof none);
+        s_next_address (self, ECONNREFUSED);
+        return;
+    }
     const struct timeval timeout = {.tv_usec = RECEIVE_MS * 1000L};
     self->connecting = false;
     self->status.failure = "";

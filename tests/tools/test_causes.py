@@ -118,6 +118,20 @@ class Causes(harness.Case):
 
         self.compare(run, programs, self.rows() | {"no right": ([self.secure], self.token, "forbidden", "no access to this key")})
 
+    def test_a_socket_that_connects_to_itself(self):
+        """In a network of its own, the first source port is that of the absent node. Python's socket is libzmq's (deployment.md)."""
+        alone = ["unshare", "--map-root-user", "--net", "sh", "-c",
+                 'ip link set lo up && echo 40000 40001 >/proc/sys/net/ipv4/ip_local_port_range && exec "$@"', "sh"]
+        if subprocess.run([*alone, "true"], capture_output=True).returncode != 0:
+            self.skipTest("no network namespace can be made")
+        for language, program in callers.commands().items():
+            if not language.startswith("Python"):
+                with self.subTest(language), contextlib.closing(callers.Caller([*alone, *program])) as caller:
+                    caller.connect(["tcp://127.0.0.1:40000"], timeout=TIMEOUT_MS)
+                    answer = caller.call("put", key=b"k", value=b"v")
+                    self.assertEqual(answer["status"], "no_node", answer)
+                    self.assertIn("nothing listens there", answer["message"])
+
     def run_command(self, words, endpoints, credential, status):
         with tempfile.TemporaryDirectory() as folder:
             Path(folder, "file").write_text('{"key": "k", "value": "v"}\n')
