@@ -312,6 +312,7 @@ static void s_play_peer_power (sim_t *sim)
     s_cut_power (sim, other);
     scene_start (sim, one);
     scene_start (sim, other);
+    scene_pass (sim, QUIET_S); /* Nodes that have both restarted wait for the third member. */
     if (scene_wait (sim, s_write (sim, one, "second", seen))->status == STATUS_OK && shown)
         sim_fail (sim, "linearizable", "a write takes effect in place of one that a get has shown");
     scene_start (sim, home);
