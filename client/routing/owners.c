@@ -271,19 +271,27 @@ void owners_leave_usual (cw_client_t *client, uint64_t now_ms)
         return;
     uint64_t best_rate = s_rate_current (client, now_ms);
     size_t best = client->current;
+    bool compared = false;
     for (size_t i = 1; i < client->given; i++) {
         size_t node = (client->current + i) % client->given;
         const link_t *link = &client->links[node];
-        if (link->backlog_rate > best_rate && link_connection_id (link) != 0 &&
-            node_order_is_local (client, node) && link_state (link, now_ms) <= NODE_SLOW) {
+        if (link_connection_id (link) == 0 || !node_order_is_local (client, node) ||
+            link_state (link, now_ms) > NODE_SLOW)
+            continue;
+        compared = true;
+        if (link->backlog_rate > best_rate) {
             best = node;
             best_rate = link->backlog_rate;
         }
     }
     client->usual.left_ms = now_ms;
     client->usual.replies = 0;
-    if (best == client->current)
+    if (best == client->current) {
+        /* The backlog makes even the fastest node look slow, and the next one is slower. */
+        if (compared)
+            outlier_forgive (&client->links[best].health.outlier);
         return;
+    }
     client->current = best;
     /* A backlog makes one node after the other look slow, until the last has all load. */
     for (size_t i = 0; i < client->count; i++)

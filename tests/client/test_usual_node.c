@@ -235,6 +235,23 @@ Test (usual_node, a_gateway_that_stays_with_its_node_still_avoids_the_slow_ones)
     s_end ();
 }
 
+Test (usual_node, the_fastest_node_of_a_backlog_does_not_count_as_slow)
+{
+    s_begin ((layout_t){.distant = 0xd});
+    s_serve_until_chosen ();
+    uint64_t now_ms = NOW_MS;
+    for (size_t second = 0; second <= NODES; second++, now_ms += 1000)
+        owners_leave_usual (s_client, now_ms);
+    size_t current = s_client->current;
+    for (size_t i = 0; i < NODES; i++)
+        outlier_mark_slow (&s_client->links[i].health.outlier, now_ms);
+    owners_leave_usual (s_client, now_ms);
+    cr_assert_eq (s_client->current, current);
+    for (size_t i = 0; i < NODES; i++)
+        cr_expect_eq (outlier_is_slow (&s_client->links[i].health.outlier, now_ms), i != current);
+    s_end ();
+}
+
 Test (usual_node, a_gateway_chooses_once)
 {
     s_begin ((layout_t){.distant = 0x1});
