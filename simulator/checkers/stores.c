@@ -41,11 +41,10 @@ typedef struct {
 } copies_t;
 
 /*  Whether the put may have two live versions. That needs two minting nodes, or a killed minter
- *  that lost a version which another replica got. */
+ *  that lost a version which another machine got. With n = 1, that is a fallback. */
 static bool s_may_have_twins (const sim_t *sim, uint32_t put)
 {
-    bool replicated =
-        sim->plan.settings.n > 1 && sim->plan.nodes_count - sim->plan.shards_count > 1;
+    bool replicated = sim->plan.nodes_count - sim->plan.shards_count > 1;
     const past_write_t *change = &sim->history.changes[put];
     return change->scattered || (replicated && change->twin);
 }
