@@ -474,7 +474,7 @@ static uint64_t s_wake (const gossip_t *self)
                                                                : UINT64_MAX,
                                s_has_work_to_flush (self) ? self->persist.next_us : UINT64_MAX,
                                self->announce.peers_due ? self->announce.peers_us : UINT64_MAX,
-                               failure_detector_wake (&self->detector)};
+                               probe_wake (self)};
     uint64_t wake_us = UINT64_MAX;
     for (size_t i = 0; i < sizeof timers / sizeof *timers; i++)
         if (timers[i] < wake_us)

@@ -66,6 +66,11 @@ void probe_tick (gossip_t *self, effects_t *effects)
     latency_sampler_tick (self, &said, effects);
 }
 
+uint64_t probe_wake (const gossip_t *self)
+{
+    return gossip_cluster (self) != 0 ? failure_detector_wake (&self->detector) : UINT64_MAX;
+}
+
 /* ---- heartbeats ---- */
 
 /*  The heartbeats of all members in reach. The caller frees the items. */

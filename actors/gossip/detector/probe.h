@@ -15,6 +15,8 @@
 
 /*  Sends the probes that are due. */
 void probe_tick (gossip_t *self, effects_t *effects);
+/*  Returns when the next probe is due. UINT64_MAX: none, as in a node without a cluster. */
+uint64_t probe_wake (const gossip_t *self);
 /*  Each second, in a large cluster: exchanges heartbeats, and probes one member that is down.
  *  If this node rations its probes (probe_budget.h), an overdue or down member takes the place
  *  of one exchange. */
