@@ -18,6 +18,7 @@
 #include "lost_disks.h"
 #include "simulator/operator.h"
 #include "slot_acks.h"
+#include "slot_table.h"
 #include "shop_space.h"
 #include "stores.h"
 #include "merkle_trees.h"
@@ -83,11 +84,23 @@ static void s_check_key (sim_t *sim, uint32_t key, const get_reply_t *got)
     free (values);
 }
 
+/*  Returns the r that reaches all owners of the key. The shards of a lone node each count. */
+static uint8_t s_count_owners (sim_t *sim, uint32_t key)
+{
+    uint8_t n = membership_replicas (sim), owners = 0;
+    uint32_t nodes = membership_nodes (sim);
+    if (nodes > 1)
+        return n < nodes ? n : (uint8_t) nodes;
+    for (uint8_t slot = 0; slot < sim->plan.settings.n; slot++)
+        if (slot_table_owner (sim, slot_table_partition (sim, key), slot) != NULL)
+            owners++;
+    return owners;
+}
+
 /*  Reads every key from all its owners, which repairs those that differ. `live` gets the number of
  *  values of each key. */
 static void s_read_all (sim_t *sim, size_t *live)
 {
-    uint8_t n = membership_replicas (sim);
     uint32_t nodes = membership_nodes (sim);
     history_touch (&sim->history);
     for (uint32_t key = 0; key < sim->plan.keys_count && !sim->failed; key++) {
@@ -98,7 +111,7 @@ static void s_read_all (sim_t *sim, size_t *live)
                                .strict = true};
         if (membership_near (sim, membership_first (sim)) == nodes &&
             sim->plan.regions_count == 0) /* else anti-entropy has made the owners equal */
-            spec.r = n < nodes ? n : (uint8_t) nodes;
+            spec.r = s_count_owners (sim, key);
         /* Only a read finds a damaged record, and the digest of a large one needs none. */
         if (sim->plan.on[FAULT_DAMAGE] && (spec.r == 0 || inventory_damaged (sim) > 0))
             settle_ask (sim, &(request_spec_t){.op = OP_INSPECT, .key = key});
