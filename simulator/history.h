@@ -113,6 +113,7 @@ typedef struct {
     bool nameless;       /* the id cannot be read, so the reply has none */
     bool bad_disk;       /* excuses_bad_disk was true when the request was sent. */
     bool late_mistake;   /* only a node with a ring can detect the mistake */
+    bool names_member;   /* It has the field `node`. */
     uint8_t r;
     bool strict;
     locality_t scope;

@@ -230,6 +230,7 @@ uint32_t random_clients_send (sim_t *sim, const request_spec_t *spec, const node
                  .expects = s_expected[spec->mistake],
                  .nameless = spec->mistake == MISTAKE_CUT_SHORT,
                  .late_mistake = spec->mistake == MISTAKE_QUORUM,
+                 .names_member = spec->member != NULL,
                  .r = spec->r                 ? spec->r
                       : sim->plan.first_n > 0 ? 1
                                               : settings->r,

@@ -58,6 +58,8 @@ static unsigned s_permitted (const sim_t *sim, const call_t *attempt)
         permitted |= BIT (NOT_FOUND) | BIT (TIMEOUT) | BIT (UNAVAILABLE);
     if (op == OP_KEYS || op == OP_STATUS || op == OP_STATS || op == OP_RING)
         permitted |= BIT (TIMEOUT) | BIT (UNAVAILABLE);
+    if (op == OP_STATUS && attempt->names_member) /* That member may be unreachable. */
+        permitted |= BIT (NOT_FOUND);
     if (op_reconfigures (op))
         permitted |= BIT (BAD_REQUEST) | BIT (TIMEOUT) | BIT (UNAVAILABLE);
     if (op == OP_BACKGROUND)
