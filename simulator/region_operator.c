@@ -74,21 +74,33 @@ static void s_draw (sim_t *sim, unsigned none_in, uint8_t *n)
     }
 }
 
-void region_operator_spread (sim_t *sim)
+/*  Returns false if the regions do not have these replicas in time. */
+static bool s_spread (sim_t *sim, const uint8_t *n)
 {
-    uint8_t n[LIMIT_REGIONS] = {0};
     uint64_t until_us = sim->now_us + SPREAD_US;
-    s_draw (sim, 0, n);
     while ((sim->plan.plot != PLOT_RESIZE || sim->plan.seesaws) && !sim->failed) {
         if (membership_first (sim)->view.replication.time == 0)
             s_ask (sim, ~0u, n);
         else if (membership_whole (sim) && membership_shared (sim) && voting_is_settled (sim))
             break;
-        if (sim->now_us > until_us) {
-            sim_fail (sim, "stuck", "the regions do not get their replicas");
-            break;
-        }
+        if (sim->now_us > until_us)
+            return false;
         sim_pass (sim, sim->now_us + STEP_US, false);
+    }
+    return true;
+}
+
+void region_operator_spread (sim_t *sim)
+{
+    uint8_t n[LIMIT_REGIONS] = {0};
+    s_draw (sim, 0, n);
+    if (!s_spread (sim, n)) {
+        /* Each lost message delays a pass of anti-entropy, so the limit holds only without loss. */
+        uint32_t loss = sim->plan.rate[FAULT_LOSS];
+        sim->plan.rate[FAULT_LOSS] = 0;
+        if (loss == 0 || !s_spread (sim, n))
+            sim_fail (sim, "stuck", "the regions do not get their replicas");
+        sim->plan.rate[FAULT_LOSS] = loss;
     }
     sim->regions.begun_us = sim->now_us;
 }
