@@ -167,7 +167,9 @@
 
 /*  If the receiver takes a member's place, `last_copies` counts that member's partitions without
  *  another known copy (actors/gossip/last_copy.h). */
-#define TAIL_welcome(F, L, R) F (U32, last_copies, 0, LIMIT_PARTITIONS_COUNT)
+#define TAIL_welcome(F, L, R)                       \
+    F (U32, last_copies, 0, LIMIT_PARTITIONS_COUNT) \
+    F (U64, asker, 0, UINT64_MAX) /* the id under which the receiver has asked; or 0 */
 #define FIELDS_welcome(F, L, R)                                                 \
     R (hello, hello)                                                            \
     R (identity, identity) /* the cluster's; `node` is the receiver's new id */ \

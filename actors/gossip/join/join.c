@@ -252,7 +252,7 @@ static bool s_ask_valid (const ask_join_t *ask)
            bytes_equal (ask->member.gossip, ask->hello.gossip);
 }
 
-static void s_welcome (gossip_t *self, const member_t *guest, bytes_t endpoint,
+static void s_welcome (gossip_t *self, const member_t *guest, uint64_t asker, bytes_t endpoint,
                        uint32_t last_copies, effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_welcome);
@@ -261,6 +261,7 @@ static void s_welcome (gossip_t *self, const member_t *guest, bytes_t endpoint,
     codec_copy (&identity_schema, &self->table.identity, &welcome->identity);
     welcome->identity.node = guest->node;
     welcome->last_copies = last_copies;
+    welcome->asker = asker;
     welcome->members.items = memory_new (WELCOME_MEMBERS, sizeof (member_t));
     codec_copy (&member_schema, guest, &welcome->members.items[welcome->members.count++]);
     for (size_t i = 0; i < self->table.members_count; i++) {
@@ -296,7 +297,7 @@ static void s_decide_name (gossip_t *self, const hello_t *hello, const member_t 
         effects_log (effects, LEVEL_WARNING,
                      "%.*s (%.*s) is back with an empty folder; it rejoins as the same member",
                      HELLO_TEXT (hello->name), HELLO_TEXT (hello->gossip));
-    s_welcome (self, taken, hello->gossip, last_copies, effects);
+    s_welcome (self, taken, hello->node, hello->gossip, last_copies, effects);
 }
 
 /*  A node that the table has asks to join, perhaps because another member admitted it. */
@@ -309,8 +310,8 @@ static void s_known (gossip_t *self, const ask_join_t *ask, const member_t *row,
     } else if (!bytes_equal (row->name, ask->hello.name))
         hello_refuse (self, &ask->hello, true,
                       "the cluster knows this node's data folder under another node/name", effects);
-    else if (ask->hello.cluster == 0)
-        s_welcome (self, row, ask->hello.gossip, 0, effects); /* its endpoint may be a new one */
+    else if (ask->hello.cluster == 0) /* its endpoint may be a new one */
+        s_welcome (self, row, row->node, ask->hello.gossip, 0, effects);
 }
 
 /*  An unknown node asks to join. It is greeted, and admitted when it answers: the request may be a
@@ -359,7 +360,7 @@ static void s_answer_inquiry (gossip_t *self, const hello_t *hello, effects_t *e
 {
     const member_t *taken = s_namesake (self, hello->name, hello->node);
     if (taken != NULL && bytes_equal (taken->gossip, hello->gossip))
-        s_welcome (self, taken, hello->gossip,
+        s_welcome (self, taken, hello->node, hello->gossip,
                    last_copy_count (self, taken->node, self->now_us, effects), effects);
 }
 
@@ -454,7 +455,7 @@ void join_welcome (gossip_t *self, effects_t *effects)
         if (row == NULL)
             self->join.awaiting_welcome[left++] = self->join.awaiting_welcome[i];
         else if (row->state == MEMBER_JOINING)
-            s_welcome (self, row, row->gossip, 0, effects);
+            s_welcome (self, row, row->node, row->gossip, 0, effects);
     }
     self->join.awaiting_welcome_count = left;
 }

@@ -119,6 +119,9 @@ void join_reply_welcome (gossip_t *self, const message_t *message, effects_t *ef
         s_return (self, &welcome->hello, effects);
         return;
     }
+    /* The answer to an earlier folder at this address has counted the copies of that time. */
+    if (welcome->asker != 0 && welcome->asker != (merges ? self->merge.node : self->node))
+        return;
     if ((self->phase != GOSSIP_JOINING && !merges) || self->bootstrap.target.size == 0 ||
         self->persist.in_flight != NULL || !s_welcome_valid (self, welcome) ||
         removal_drain_declines (self, welcome) ||
