@@ -7,9 +7,7 @@
 #include "messages/memory.h"
 #include "actors/coordinator/load/memory_budget.h"
 
-#define BEHIND_US \
-    20000u /* the next snapshot comes sooner, unless the rows were lost on their way to gossip: */
-#define SETBACKS_MAX 4u   /* then the node is asked again, each time after a longer wait */
+#define SETBACKS_MAX 4u   /* So often the wait of FENCE_BEHIND_US doubles. */
 #define PASS_ON_US 10000u /* many operations get the same rows, and gossip needs them once */
 #define LAG_SHARE 4u      /* A read waits for this part of its time-out for an owner that lags. */
 
@@ -222,7 +220,7 @@ static void s_ask_later (operation_t *operation, attempt_state_t *attempt, uint6
     attempt->late = false; /* it answers, so no fallback is needed */
     attempt->tries = 0;
     attempt->ring_mismatches++;
-    attempt->due_us = now_us + ((uint64_t) BEHIND_US << shift);
+    attempt->due_us = now_us + ((uint64_t) FENCE_BEHIND_US << shift);
     operation_wake (operation, attempt->due_us);
 }
 
@@ -250,7 +248,7 @@ bool fence_wait_for_owner (operation_t *operation, attempt_state_t *attempt, uin
 {
     uint64_t patience_us = (operation->deadline_us - operation->began_us) / LAG_SHARE;
     if (attempt->hint || version >= operation->versions[attempt->slot] ||
-        now_us + BEHIND_US > operation->began_us + patience_us)
+        now_us + FENCE_BEHIND_US > operation->began_us + patience_us)
         return false;
     s_ask_later (operation, attempt, now_us);
     attempt->late = true; /* Another owner may answer sooner. */

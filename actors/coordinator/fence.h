@@ -15,6 +15,10 @@
 
 #include "coordinator_state.h"
 
+/*  An owner with a newer ring is asked again after this time. The next snapshot comes sooner,
+ *  unless the rows were lost on their way to gossip. */
+#define FENCE_BEHIND_US 20000u
+
 /*  Sets which slots the operation asks and how many it needs, by the present ring
  *  (core/quorum_rule.h). */
 void fence_need (const coordinator_t *self, operation_t *operation);

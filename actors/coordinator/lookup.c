@@ -23,13 +23,17 @@ static void s_merge (coordinator_t *self, operation_t *operation, bytes_t state)
     lookup->hash = hash_bytes (lookup->found);
 }
 
-void lookup_take (coordinator_t *self, operation_t *operation, const message_t *message)
+void lookup_take (coordinator_t *self, operation_t *operation, const message_t *message,
+                  uint64_t now_us)
 {
     lookup_t *lookup = &operation->write.lookup;
     const read_reply_t *reply = &message->read_reply;
     lookup->awaited &= (uint16_t) ~(1u << reply->slot);
     if (reply->digest == 0)
         lookup->sources &= (uint16_t) ~(1u << reply->slot);
+    /* A refusal with rows means that this node's ring is older, but not for long. */
+    if (reply->rows.count > 0 && lookup->retry_us > now_us + FENCE_BEHIND_US)
+        lookup->retry_us = now_us + FENCE_BEHIND_US;
     if ((reply->result != RESULT_FOUND && reply->result != RESULT_ABSENT) ||
         reply->slot >= ring_identity (self->ring)->n ||
         reply->version != operation->versions[reply->slot] ||

@@ -14,7 +14,8 @@
 #include "coordinator_state.h"
 
 /*  Takes a read_reply. */
-void lookup_take (coordinator_t *self, operation_t *operation, const message_t *message);
+void lookup_take (coordinator_t *self, operation_t *operation, const message_t *message,
+                  uint64_t now_us);
 
 /*  Asks the owners whose answers are due. Returns whether the lookup has ended. */
 bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,

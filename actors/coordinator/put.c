@@ -545,7 +545,7 @@ step_t put_reply (coordinator_t *self, operation_t *operation, message_t *messag
     case MESSAGE_read_reply:
         if (operation->phase != PHASE_LOOKUP)
             return STEP_CONTINUE;
-        lookup_take (self, operation, message);
+        lookup_take (self, operation, message, now_us);
         return s_lookup (self, operation, now_us, effects);
     default: return STEP_CONTINUE;
     }
