@@ -3,6 +3,7 @@
 
 #include "actors/replica/replica_state.h"
 #include "inventory.h"
+#include "slot_table.h"
 #include "linearizable.h"
 #include "simulator/clocks.h"
 
@@ -50,6 +51,16 @@ bool excuses_misled (const sim_t *sim, uint64_t since_us)
     return sim->misled_us >= since_us;
 }
 
+static bool s_is_damaged (const sim_t *sim, uint32_t key, uint32_t nodes)
+{
+    object_t object;
+    bytes_t all = inventory_merge (sim, key, nodes);
+    bool damaged = object_decode (all, &object) == 0 && object_is_damaged (&object);
+    object_clear (&object);
+    bytes_clear (&all);
+    return damaged;
+}
+
 bool excuses_bad_disk (sim_t *sim, uint32_t key, uint64_t since_us)
 {
     if (sim->broken_us >= since_us)
@@ -59,10 +70,11 @@ bool excuses_bad_disk (sim_t *sim, uint32_t key, uint64_t since_us)
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         if (sim->nodes[i].lost)
             return true;
-    object_t object;
-    bytes_t all = inventory_merge (sim, key, INVENTORY_ALL);
-    bool damaged = object_decode (all, &object) == 0 && object_is_damaged (&object);
-    object_clear (&object);
-    bytes_clear (&all);
-    return damaged;
+    /* A get does not wait for a hint, so one with a value does not help the only owner yet. */
+    uint32_t partition = slot_table_partition (sim, key), owners = 0;
+    for (uint32_t slot = 0; slot < sim->plan.settings.n; slot++) {
+        const node_t *owner = slot_table_owner (sim, partition, slot);
+        owners |= owner ? 1u << owner->index : 0;
+    }
+    return s_is_damaged (sim, key, INVENTORY_ALL) || s_is_damaged (sim, key, owners);
 }
