@@ -31,9 +31,13 @@ bool replica_serves (const replica_t *self, uint32_t partition, uint8_t slot, bo
 
 bool replica_awaits (const replica_t *self, uint32_t partition, uint8_t slot)
 {
-    return self->ring != NULL && slot < ring_identity (self->ring)->n &&
-           partition < ring_identity (self->ring)->partitions &&
-           ring_slot (self->ring, partition, slot)->pending == ring_self (self->ring);
+    if (self->ring == NULL || slot >= ring_identity (self->ring)->n ||
+        partition >= ring_identity (self->ring)->partitions ||
+        ring_slot (self->ring, partition, slot)->pending != ring_self (self->ring))
+        return false;
+    /* An offer may cross this node's leave. It would never learn that the move was called off. */
+    const member_t *own = ring_member (self->ring, ring_self (self->ring));
+    return own == NULL || own->state != MEMBER_LEFT;
 }
 
 bool replica_has_left (const replica_t *self, uint32_t partition)
