@@ -84,7 +84,7 @@ typedef struct {
     uint64_t owned_us;     /* when it first reached an owner; only noted if n changes */
     unsigned unknown;      /* the slots, as bits, that had no owner for its coordinator */
     int dropped[LIMIT_N];  /* by slot: copies that were refused or wait (checkers/deliveries.h) */
-    bool interrupted;      /* A coordinator stopped or lost messages during the write. */
+    bool interrupted;      /* Its coordinator stopped or lost messages, or a disk lost its hint. */
     bool measures;         /* It went to a distant home whose time was not known yet. */
     bool forfeit;          /* it was on so many lost disks that it may be gone */
     instant_t first;       /* the oldest version that it made */

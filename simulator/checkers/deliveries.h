@@ -3,7 +3,7 @@
  *  Checker `delivered`: an acknowledged put reaches each owner through its coordinator or a hint.
  *  A slot is exempt if a copy for it was refused or dropped. So is a slot that the coordinator did
  *  not know, if it opened before an owner had the put. All slots are exempt if the coordinator
- *  stopped or lost messages during the put, or if a disk that had the put was lost.
+ *  stopped or lost messages during the put, or if a disk has lost the put or a hint of it.
  */
 #ifndef CARTWHEEL_SIM_DELIVERIES_H
 #define CARTWHEEL_SIM_DELIVERIES_H

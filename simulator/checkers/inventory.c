@@ -25,10 +25,10 @@ static void s_note (const sim_t *sim, inventory_t *self, uint32_t key, const obj
         self->adds[key] |= (uint64_t) count;
     for (size_t i = 0; i < object->siblings.count; i++) {
         uint32_t put = history_put (&sim->history, object->siblings.items[i].value);
-        if (put != NO_CHANGE)
-            set_add (self->puts, put);
-        if (put != NO_CHANGE && owned)
-            set_add (self->owned, put);
+        if (put == NO_CHANGE)
+            continue;
+        set_add (self->puts, put);
+        set_add (owned ? self->owned : self->hinted, put);
     }
 }
 
@@ -70,6 +70,7 @@ static inventory_t *s_new (const sim_t *sim)
     inventory_t *self = memory_new (1, sizeof *self);
     self->puts = set_new (&sim->history);
     self->owned = set_new (&sim->history);
+    self->hinted = set_new (&sim->history);
     self->states = memory_new (sim->plan.keys_count, sizeof *self->states);
     self->adds = memory_new (sim->plan.keys_count, sizeof *self->adds);
     return self;
@@ -103,6 +104,7 @@ void inventory_destroy (inventory_t **self_p)
         return;
     free (self->puts);
     free (self->owned);
+    free (self->hinted);
     free (self->states);
     free (self->adds);
     free (self);

@@ -9,7 +9,8 @@
 typedef struct {
     uint64_t *puts;   /* the puts whose values are there, as a set of events */
     uint64_t *owned;  /* `puts` without those in hints: a strict read sees only these */
-    size_t damaged;   /* unreadable records, which are in neither set */
+    uint64_t *hinted; /* those in hints */
+    size_t damaged;   /* unreadable records, which are in no set */
     uint64_t *states; /* by key: a hash of all its records; 0: none */
     uint64_t *adds;   /* by key: the OR of its records' counts, whose digits name the adds */
 } inventory_t;
