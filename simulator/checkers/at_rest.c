@@ -87,14 +87,11 @@ static void s_check_key (sim_t *sim, uint32_t key, const get_reply_t *got)
 /*  Returns the r that reaches all owners of the key. The shards of a lone node each count. */
 static uint8_t s_count_owners (sim_t *sim, uint32_t key)
 {
-    uint8_t n = membership_replicas (sim), owners = 0;
+    uint8_t n = membership_replicas (sim);
     uint32_t nodes = membership_nodes (sim);
     if (nodes > 1)
         return n < nodes ? n : (uint8_t) nodes;
-    for (uint8_t slot = 0; slot < sim->plan.settings.n; slot++)
-        if (slot_table_owner (sim, slot_table_partition (sim, key), slot) != NULL)
-            owners++;
-    return owners;
+    return (uint8_t) __builtin_popcount (slot_table_owners (sim, slot_table_partition (sim, key)));
 }
 
 /*  Reads every key from all its owners, which repairs those that differ. `live` gets the number of

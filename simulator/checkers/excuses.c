@@ -71,10 +71,6 @@ bool excuses_bad_disk (sim_t *sim, uint32_t key, uint64_t since_us)
         if (sim->nodes[i].lost)
             return true;
     /* A get does not wait for a hint, so one with a value does not help the only owner yet. */
-    uint32_t partition = slot_table_partition (sim, key), owners = 0;
-    for (uint32_t slot = 0; slot < sim->plan.settings.n; slot++) {
-        const node_t *owner = slot_table_owner (sim, partition, slot);
-        owners |= owner ? 1u << owner->index : 0;
-    }
+    uint32_t owners = slot_table_owners (sim, slot_table_partition (sim, key));
     return s_is_damaged (sim, key, INVENTORY_ALL) || s_is_damaged (sim, key, owners);
 }

@@ -45,19 +45,9 @@ bool one_machine_is_strict (const sim_t *sim)
     return true;
 }
 
-static uint32_t s_owners (sim_t *sim, uint32_t partition)
-{
-    uint32_t owners = 0;
-    for (uint32_t slot = 0; slot < sim->plan.settings.n; slot++) {
-        const node_t *owner = slot_table_owner (sim, partition, slot);
-        owners |= owner != NULL ? 1u << owner->index : 0;
-    }
-    return owners;
-}
-
 bool one_machine_is_crowded (sim_t *sim, uint32_t partition)
 {
-    uint32_t owners = s_owners (sim, partition);
+    uint32_t owners = slot_table_owners (sim, partition);
     return one_machine_count (sim, owners) < (uint32_t) __builtin_popcount (owners);
 }
 

@@ -49,6 +49,16 @@ node_t *slot_table_owner (sim_t *sim, uint32_t partition, uint32_t slot)
     return vacant ? NULL : owner;
 }
 
+uint32_t slot_table_owners (sim_t *sim, uint32_t partition)
+{
+    uint32_t owners = 0;
+    for (uint32_t slot = 0; slot < sim->plan.settings.n; slot++) {
+        const node_t *owner = slot_table_owner (sim, partition, slot);
+        owners |= owner != NULL ? 1u << owner->index : 0;
+    }
+    return owners;
+}
+
 bool slot_table_reclaimed (const sim_t *sim, const slot_t *row)
 {
     const row_history_t *versions = &sim->observed.slots[slot_table_place (sim, row)];

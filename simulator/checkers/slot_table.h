@@ -17,6 +17,8 @@ bool slot_table_reclaimed (const sim_t *sim, const slot_t *row);
 node_t *slot_table_node (sim_t *sim, uint64_t id);
 /*  The owner of a slot of the complete cluster, or NULL where it is vacant. */
 node_t *slot_table_owner (sim_t *sim, uint32_t partition, uint32_t slot);
+/*  The owners of all slots of the partition, as a bit for each node. */
+uint32_t slot_table_owners (sim_t *sim, uint32_t partition);
 /*  Returns the partition of the key with that number. */
 uint32_t slot_table_partition (const sim_t *sim, uint32_t key);
 
