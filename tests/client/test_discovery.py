@@ -157,6 +157,7 @@ class Faked(Case):
         self.until("given")
         self.until("given")
         given.close()
+        self.until("no_node")  # A call that is sent before the client learns of the close ends as `timeout`.
         for _ in range(10):
             self.expect("no_node")
         self.start("near")
