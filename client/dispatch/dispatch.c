@@ -126,6 +126,7 @@ void dispatch_refuse (dispatch_t *job, cw_status_t status, reason_t reason, cons
 {
     job->status = status;
     job->reason = reason;
+    job->got_absence = false;
     free (job->message);
     job->message = memory_string (message[0] ? message : cw_status_name (status));
 }
@@ -191,7 +192,6 @@ bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t stat
         dispatch_refuse (job, CW_UNAVAILABLE, REASON_NONE, COUNTER_NO_TICKET);
     else
         dispatch_refuse (job, status, refusal.reason, message);
-    job->got_absence = false;
     if (job->before_write && status == CW_UNAVAILABLE)
         s_take_absence (job, client, reply);
     return call_settles (job->status, job->request.write) || job->absence.level == ABSENCE_LIKELY;

@@ -174,7 +174,7 @@ typedef struct dispatch {
     char *message;      /* of the last refusal; owned; NULL: none has come */
     reason_t reason;    /* of the last refusal */
     absence_t absence;  /* the strongest that a refusal has told */
-    bool got_absence;   /* The last reply has an absence, so its node has not failed. */
+    bool got_absence;   /* The last refusal has an absence, so its node has not failed. */
     /* The job has failed for lack of time, and not of a majority. Either the last refusal has said
      * so, or none has come although most nodes answer pings. `overloaded` changes nothing here. */
     bool lacked_time;

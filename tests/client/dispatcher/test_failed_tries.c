@@ -100,9 +100,10 @@ static retry_step_t s_refuse (cw_status_t status)
 
 static retry_step_t s_tell_absence (void)
 {
+    dispatch_refuse (&s_job, CW_UNAVAILABLE, REASON_NONE, "");
     s_job.absence.level = ABSENCE_UNREAD;
     s_job.got_absence = true;
-    return s_refuse (CW_UNAVAILABLE);
+    return retry_after_refusal (&s_job, s_client, model.now_ms);
 }
 
 static retry_step_t s_time_out (void)
@@ -438,11 +439,21 @@ Test (failed_tries, after_an_absence_each_healthy_node_is_asked_once)
     cr_expect_eq (s_tell_absence (), RETRY_NOW);
     cr_expect_eq (s_state (0), NODE_UP);
     s_try (1);
-    s_job.got_absence = false;
     cr_expect_eq (s_break (), RETRY_NEVER);
     s_begin ("a b");
     s_freeze (1);
     cr_expect_eq (s_tell_absence (), RETRY_NEVER);
+}
+
+Test (failed_tries, an_absence_does_not_excuse_the_next_node)
+{
+    s_begin ("a b");
+    cr_expect_eq (s_tell_absence (), RETRY_NOW);
+    model.nodes[1].denies = true;
+    s_try (1);
+    s_fail_to_connect ();
+    cr_expect_eq (s_job.reason, REASON_UNKNOWN_TOKEN);
+    cr_expect_neq (s_state (1), NODE_UP);
 }
 
 Test (failed_tries, after_an_absence_the_write_keeps_most_of_the_time)
