@@ -7,7 +7,10 @@
 void purge_report_fill (const coordinator_t *self, status_reply_t *status)
 {
     const store_stats_reply_t *stats = &self->store_stats;
-    GIVE (status_reply, status, expiry_waits, reply_node_name (self, stats->expiry_waits));
+    /* The replica names that member until its next pass. */
+    bool is_back = self->ring != NULL && ring_reachable (self->ring, stats->expiry_waits);
+    GIVE (status_reply, status, expiry_waits,
+          reply_node_name (self, is_back ? 0 : stats->expiry_waits));
     GIVE (status_reply, status, purge_overdue, stats->purge_overdue);
     if (stats->purge_overdue == 0 || stats->purge_cause >= PURGE_CAUSES)
         return;

@@ -573,6 +573,26 @@ Test (report, a_node_that_was_paused_counts_no_spares_until_it_hears_them)
     rig_close (&rig);
 }
 
+Test (report, expired_values_wait_for_no_member_that_is_back)
+{
+    rig_t rig;
+    rig_open (&rig, 3, 2, 2);
+    for (unsigned is_back = 0; is_back < 2; is_back++) {
+        rig_peers (&rig, 3, is_back ? 0 : 1u << 3, 10000 * (is_back + 1));
+        request_t request = rig_request ("status");
+        rig_ask (&rig, &request);
+        message_t *message = message_new (MESSAGE_store_stats_reply);
+        message->store_stats_reply.request = rig.request;
+        message->store_stats_reply.expiry_waits = 3;
+        rig_from (&rig, 1, message);
+        status_reply_t reply;
+        rig_reply (&rig, &status_reply_schema, &reply, "ok");
+        cr_assert_eq (reply.expiry_waits.size == 0, is_back);
+        codec_clear (&status_reply_schema, &reply);
+    }
+    rig_close (&rig);
+}
+
 Test (report, a_zone_may_fail_if_no_partition_has_a_majority_there)
 {
     rig_t rig;
