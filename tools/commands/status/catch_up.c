@@ -7,11 +7,12 @@
 #include "messages/memory.h"
 #include "tools/common/print.h"
 
-/*  A summary of the other members' answers. It owns both names; each is NULL if no member fits. */
+/*  A summary of the other members' answers. It owns the names; each is NULL if no member fits. */
 typedef struct {
     uint64_t hints;
     uint64_t missing_shards, lacking_bytes; /* as in machine_status_t */
     char *silent;                           /* a member without an answer */
+    char *unready;                          /* a member for which s_is_unready holds */
     char *paused; /* the client endpoint of a member that has hints, and delivers none */
 } others_t;
 
@@ -40,21 +41,41 @@ static uint64_t s_number (const json_t *object, const char *name)
     return number > 0 ? (uint64_t) number : 0;
 }
 
-static void s_count (others_t *self, const member_status_t *member, const json_t *replies)
+/*  Returns the member's answer, or NULL. */
+static const json_t *s_reply_of (const member_status_t *member, const json_t *replies)
 {
     char *name = print_text (member->name, true), *plain = print_text (member->name, false);
     const json_t *reply = json_object_get (replies, name);
     reply = reply ? reply : json_object_get (replies, plain);
+    free (name);
+    free (plain);
+    return reply;
+}
+
+static bool s_is_other (const status_reply_t *status, const member_status_t *member)
+{
+    return member->reachable && !bytes_equal (member->name, status->node);
+}
+
+/*  Returns true if the member says that it is not ready, although the status counts on its data. */
+static bool s_is_unready (const member_status_t *member, const json_t *reply)
+{
+    return bytes_equal (member->state, bytes_text ("up")) && member->rebuilding == 0 &&
+           json_is_false (json_object_get (reply, "ready"));
+}
+
+static void s_count (others_t *self, const member_status_t *member, const json_t *reply)
+{
     uint64_t hints = s_number (reply, "hints");
     self->hints += hints;
     self->missing_shards += s_number (json_object_get (reply, "machines"), "missing_shards");
     self->lacking_bytes += s_number (json_object_get (reply, "machines"), "lacking_bytes");
     if (!reply && !self->silent)
-        self->silent = memory_string (plain);
+        self->silent = print_text (member->name, false);
+    if (s_is_unready (member, reply) && !self->unready)
+        self->unready = print_text (member->name, false);
     if (hints > 0 && s_pauses_hints (reply) && !self->paused)
         self->paused = print_word (member->client);
-    free (name);
-    free (plain);
 }
 
 health_t catch_up_judge (const status_reply_t *status, const json_t *replies, char **line)
@@ -62,10 +83,11 @@ health_t catch_up_judge (const status_reply_t *status, const json_t *replies, ch
     if (!catch_up_needs_members (status))
         return health_judge (status, line);
     others_t others = {0};
-    for (size_t i = 0; i < status->members.count; i++)
-        if (status->members.items[i].reachable &&
-            !bytes_equal (status->members.items[i].name, status->node))
-            s_count (&others, &status->members.items[i], replies);
+    for (size_t i = 0; i < status->members.count; i++) {
+        const member_status_t *member = &status->members.items[i];
+        if (s_is_other (status, member))
+            s_count (&others, member, s_reply_of (member, replies));
+    }
     status_reply_t all = *status;
     all.hints += others.hints;
     all.machines.missing_shards =
@@ -80,10 +102,25 @@ health_t catch_up_judge (const status_reply_t *status, const json_t *replies, ch
     else if (others.silent)
         *line = print_format ("catching up%s; %s has not said whether it has hints",
                               strchr (judged, ':'), others.silent);
+    else if (others.unready)
+        *line = print_format ("catching up%s; %s is not ready yet", strchr (judged, ':'),
+                              others.unready);
     if (*line != judged)
         free (judged);
-    health = others.silent ? HEALTH_CATCHING_UP : health;
+    health = others.silent || others.unready ? HEALTH_CATCHING_UP : health;
     free (others.silent);
+    free (others.unready);
     free (others.paused);
     return health;
+}
+
+char *catch_up_summary (const status_reply_t *status, const json_t *replies)
+{
+    status_reply_t sure = *status;
+    for (size_t i = 0; i < status->members.count; i++) {
+        const member_status_t *member = &status->members.items[i];
+        if (s_is_other (status, member) && s_is_unready (member, s_reply_of (member, replies)))
+            sure.spare_reads = sure.spare_votes = sure.spare_zones.count = 0;
+    }
+    return health_summary (&sure);
 }

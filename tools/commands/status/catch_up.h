@@ -5,6 +5,9 @@
  *  the next node. So `status` and `top` say it only if every member has answered that it has no
  *  hints. All releases report that number, so the rule holds during an upgrade too.
  *
+ *  A node that returns with an empty folder answers gossip before the others know that it rebuilds.
+ *  So `status` also needs that each member calls itself ready. `top` reads `stats`, which lack that.
+ *
  *  Also, only a node itself knows that shards of its node/shards have not joined yet.
  */
 #ifndef CARTWHEEL_CATCH_UP_H
@@ -20,5 +23,9 @@ bool catch_up_needs_members (const status_reply_t *status);
 /*  Like health_judge. `replies` maps members' names to their `status` or `stats`. It is read only
  *  if catch_up_needs_members. */
 health_t catch_up_judge (const status_reply_t *status, const json_t *replies, char **line);
+
+/*  Like health_summary. It promises no spare node while a member has reported, only in `replies`,
+ *  that it is not ready. `replies` may be NULL. */
+char *catch_up_summary (const status_reply_t *status, const json_t *replies);
 
 #endif

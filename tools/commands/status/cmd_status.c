@@ -111,11 +111,11 @@ static bool s_is_shard (const status_reply_t *status)
     return own && (own->shard_of.size > 0 || node_view_sum (status, own).shards > 1);
 }
 
-static void s_print (status_reply_t *status, const json_t *view)
+static void s_print (status_reply_t *status, const json_t *view, const json_t *replies)
 {
     if (status->members.count)
         qsort (status->members.items, status->members.count, sizeof (member_status_t), s_by_name);
-    char *summary = health_summary (status), *node = print_text (status->node, false);
+    char *summary = catch_up_summary (status, replies), *node = print_text (status->node, false);
     char *keys = print_count (status->keys, "key");
     char *hints = print_count (status->hints, "hint");
     char *transfers = print_count (status->transfers.count, "transfer");
@@ -237,7 +237,7 @@ static bool s_show (const options_t *options, cw_client_t *client, status_reply_
     if (options->json)
         print_json_line (json_incref (view), stdout, 2);
     else {
-        s_print (status, view);
+        s_print (status, view, replies);
         s_print_time (status, client);
     }
     json_decref (view);
