@@ -69,8 +69,15 @@ Test (batcher, each_command_on_an_exact_key_is_decided)
         {"a renewal", EXACT "a> EXPIRE k 9 | -> get k decided | <- tag 7 =5 | "
                             "-> write k until 4000000009000 if 7 merge | <- ok | a< :1"},
         {"the expiry time that was told is stored",
-         EXACT "a> PEXPIRE k 900\nPEXPIRETIME k | -> get k decided | <- tag 7 =5 | "
-               "-> write k until 4000000000900 if 7 merge | <- ok | a< :1 :4000000000900"},
+         EXACT "a> PEXPIRE k 9000\nPEXPIRETIME k | -> get k decided | <- tag 7 =5 | "
+               "-> write k until 4000000009000 if 7 merge | <- ok | a< :1 :4000000009000"},
+        {"a near expiry time ends the batch, as it may pass before the write",
+         EXACT "a> PEXPIRE k 9\nGET k | -> get k decided | <- tag 7 =5 | "
+               "-> write k until 4000000000009 if 7 merge | +20 | <- ok | -> get k decided | "
+               "a< :1 | <- tag 8 none | a< $-1"},
+        {"but not if the key would have expired sooner",
+         EXACT "a> PEXPIRE k 900\nGET k | -> get k decided | <- tag 7 =5 @500 | "
+               "-> write k until 4000000000900 if 7 merge | <- ok | a< :1 $1 5"},
         {"but the node counts ten years",
          EXACT "a> EXPIRE k 999999999 | -> get k decided | <- tag 7 =5 | "
                "-> write k for 315360000000 if 7 merge | <- ok | a< :1"},

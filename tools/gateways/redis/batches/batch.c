@@ -40,8 +40,19 @@ static bool s_is_overlong (cpu_meter_t *meter, bool starts)
     return cpu_meter_exceeds (meter, BATCH_CPU_MS);
 }
 
+/*  Returns true if the jobs have given an exact key an earlier expiry time, which may pass before
+ *  their write is stored. Until then other gateways read the former key, so no later job may assume
+ *  that the key is still there. */
+static bool s_may_expire_unwritten (const batch_t *self, const key_copy_t *copy,
+                                    int64_t read_expiry_ms)
+{
+    return self->queue->exact && copy->expiry_ms < read_expiry_ms &&
+           copy->expiry_ms - copy->now_ms < (int64_t) lanes_max_wait_ms (self->queue);
+}
+
 bool batch_take_jobs (batch_t *self, key_copy_t *copy)
 {
+    const int64_t read_expiry_ms = copy ? copy->expiry_ms : KEY_COPY_NEVER;
     job_queue_t *queue = self->queue;
     const job_t *root = NULL;
     size_t groups = 0, reply_bytes = 0;
@@ -55,7 +66,8 @@ bool batch_take_jobs (batch_t *self, key_copy_t *copy)
         if (job->root != root) {
             if (groups == queue->max_command_groups || caller_is_over (job->caller, reply_bytes) ||
                 (groups > 0 && (job->on_key.reserves_key || clock_now_ms () > until_ms)) ||
-                (copy && copy->changes > 0 && job->action.verb->takes_tag))
+                (copy && copy->changes > 0 && job->action.verb->takes_tag) ||
+                (copy && s_may_expire_unwritten (self, copy, read_expiry_ms)))
                 break;
             root = job->root;
             runs = batch_may_run (job);
