@@ -502,6 +502,8 @@ static step_t s_on_unminted (coordinator_t *self, operation_t *operation, attemp
         s_note_refusal (self, operation, home, (status_t) reply->status);
     else if (!home->minting && home->mints > 1)
         home_note_doubt (operation); /* One refusal does not show the outcome of the other try. */
+    if (home->sent_type == MESSAGE_replicate) /* The state may still be queued behind the mint. */
+        home->carried_us = now_us;
     if (operation_is_minted (operation)) /* Another home has minted meanwhile. */
         return s_replicate (self, operation, now_us, effects);
     if (old_ring)

@@ -75,6 +75,22 @@ Test (mint, a_silent_minter_is_asked_again_then_another_home_with_the_same_id)
     }
 }
 
+Test (mint, a_late_refusal_of_a_mint_does_not_repeat_the_state)
+{
+    rig_t rig;
+    rig_open (&rig, 3, 2, 3);
+    put_ask (&rig, 3);
+    s_until_another (&rig);
+    put_minted (&rig, 2, true);
+    cr_assert_eq (put_spread (&rig), NODE (1) | NODE (3));
+    put_refuse (&rig, 1, STATUS_UNAVAILABLE);
+    cr_assert_eq (put_spread (&rig), 0, "the state is queued behind the mint");
+    for (uint64_t node = 1; node <= 3; node++)
+        rig_stored (&rig, node, STATUS_OK);
+    put_written (&rig, 3);
+    rig_close (&rig);
+}
+
 Test (mint, what_two_homes_minted_goes_everywhere)
 {
     rig_t rig;
