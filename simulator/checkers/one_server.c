@@ -95,9 +95,9 @@ static bool s_can_follow (const sim_t *sim, const shop_key_t *key, const shop_wr
            s_is_decided (sim, key, write->strict, write->sent_us, wall_ms);
 }
 
-/*  The own end of the value that the write puts. */
+/*  The own end of the value that the write puts. `expires`: the key is alive, and has an end. */
 static uint64_t s_value_end (const shop_key_t *key, const shop_write_t *write, unsigned field,
-                             uint64_t wall_ms)
+                             uint64_t wall_ms, bool expires)
 {
     if (!write->keep_ttl)
         return write->value_end.ttl_ms > 0 ? write->value_end.at_ms : SHOP_NEVER;
@@ -107,16 +107,15 @@ static uint64_t s_value_end (const shop_key_t *key, const shop_write_t *write, u
             last_ms = s_ends (&key->server, field, i);
     if (last_ms > wall_ms)
         return last_ms;
-    bool gone = key->server.end_ms == SHOP_NEVER && write->basis.ends_ms > 0;
-    return gone ? write->basis.ends_ms : SHOP_NEVER;
+    return !expires && write->basis.ends_ms > 0 ? write->basis.ends_ms : SHOP_NEVER;
 }
 
 static void s_write_field (const sim_t *sim, shop_key_t *key, const shop_write_t *write,
-                           unsigned field, uint64_t wall_ms)
+                           unsigned field, uint64_t wall_ms, bool expires)
 {
     shop_server_t *self = &key->server;
     bool puts = write->puts >> field & 1;
-    uint64_t ends_ms = puts ? s_value_end (key, write, field, wall_ms) : SHOP_NEVER;
+    uint64_t ends_ms = puts ? s_value_end (key, write, field, wall_ms, expires) : SHOP_NEVER;
     if ((write->basis.context.size > 0 || write->replace) &&
         (puts || (write->deletes >> field & 1)))
         self->items.of[field] = 0;
@@ -150,8 +149,9 @@ void one_server_write (const sim_t *sim, shop_key_t *key, const shop_write_t *wr
         self->anew = false;
     self->last = write;
     self->had_expiry = had_expiry;
+    bool expires = self->end_ms != SHOP_NEVER && !s_is_over (self, wall_ms);
     for (unsigned field = 0; field < NAMES_FIELDS; field++)
-        s_write_field (sim, key, write, field, wall_ms);
+        s_write_field (sim, key, write, field, wall_ms, expires);
     if (write->key_end.ttl_ms > 0)
         self->end_ms = write->key_end.at_ms;
     else if (s_is_plain (write) || (write->deletes == SHOP_ALL && !write->keep_ttl))
