@@ -262,6 +262,14 @@ static void s_play_recovery (sim_t *sim, uint32_t light, uint64_t ended_us)
     burst_check_recovery (sim, "writes of a light load", s_load_lightly, light);
 }
 
+/*  A node that no quorum has waited for may have a flush of many seconds left. */
+static void s_await_flushes (sim_t *sim)
+{
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        for (unsigned k = 0; k < 600 && sim->nodes[i].flushing && !sim->failed; k++)
+            sim_pass (sim, sim->now_us + SECOND_US / 10, false);
+}
+
 static void s_draw (sim_t *sim, scarcity_t *self)
 {
     rng_seed (&self->rng, sim->plan.seed ^ 0x736361726365);
@@ -297,6 +305,7 @@ void scarcity_play (sim_t *sim)
         s_check_status (sim);
         s_play_recovery (sim, capacity * LIGHT_PERCENT / 100, ended_us);
     }
+    s_await_flushes (sim);
     gateways_stop (sim);
     sim->scarcity = NULL;
     free ((void *) self->value.data);
