@@ -210,7 +210,9 @@ static void s_listen (sim_t *sim, const gateway_news_t *news)
     }
     if (news->merged)
         s_note_merge (sim, client);
-    bool calm = scenario_calm (&sim->plan) && !sim->plan.double_removal; /* That kills owners. */
+    /* These stories kill owners, or cut them off. */
+    bool calm = scenario_calm (&sim->plan) && !sim->plan.double_removal &&
+                !sim->plan.duplicate_name && !sim->plan.split_brain;
     if (((news->merged || news->catching_up) && calm) ||
         (news->merged && !sim->redis_clients->merges))
         sim_fail (sim, "needless-merge", "a command on redis-%u has merged", client->key);
