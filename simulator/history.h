@@ -82,6 +82,7 @@ typedef struct {
     uint8_t unnoticed;
     uint64_t handed_us;    /* when read_quorum_watch last ended its exemption */
     uint64_t owned_us;     /* when it first reached an owner; only noted if n changes */
+    uint64_t hinted_us;    /* when its coordinator's own replica last took a hint of it */
     unsigned unknown;      /* the slots, as bits, that had no owner for its coordinator */
     int dropped[LIMIT_N];  /* by slot: copies that were refused or wait (checkers/deliveries.h) */
     bool interrupted;      /* Its coordinator stopped or lost messages, or a disk lost its hint. */

@@ -19,10 +19,15 @@ static unsigned s_slots (sim_t *sim, const node_t *self, uint32_t key, uint8_t s
     return ((1u << LIMIT_REGION_REPLICAS) - 1) << (slot - slot % LIMIT_REGION_REPLICAS);
 }
 
+static bool s_is_own (const node_t *self, const message_t *message)
+{
+    return message->from.node == 0 || message->from.node == self->view.node;
+}
+
 void deliveries_count (sim_t *sim, const node_t *self, const message_t *message, int step)
 {
     object_t object;
-    bool own = message->from.node == 0 || message->from.node == self->view.node;
+    bool own = s_is_own (self, message);
     if (message->type != MESSAGE_replicate || !(message->replicate.hint || own) ||
         object_decode (message->replicate.state, &object) != 0)
         return;
@@ -81,11 +86,28 @@ void deliveries_acknowledged (sim_t *sim, const node_t *coordinator, past_write_
         put->unknown |= (unsigned) (coordinator->view.slots[first + slot].owner == 0) << slot;
 }
 
+static bool s_is_request_of (const past_write_t *put, uint64_t request)
+{
+    bool found = false;
+    for (size_t t = 0; t < HISTORY_TRIES; t++)
+        found = found || put->requests[t] == request;
+    return found;
+}
+
+/*  An operation ends when it sends its last hint to its own node, before that hint is committed. */
+static void s_note_own_hint (sim_t *sim, const replicate_t *replicate)
+{
+    for (uint32_t k = 0; k < sim->history.changes_count; k++)
+        if (s_is_request_of (&sim->history.changes[k], replicate->request))
+            sim->history.changes[k].hinted_us = sim->now_us;
+}
+
 void deliveries_stored (sim_t *sim, const node_t *self, const message_t *message)
 {
-    if (message->type == MESSAGE_mint &&
-        (message->from.node == 0 || message->from.node == self->view.node))
+    if (message->type == MESSAGE_mint && s_is_own (self, message))
         s_note_mint (sim, &message->mint);
+    if (message->type == MESSAGE_replicate && message->replicate.hint && s_is_own (self, message))
+        s_note_own_hint (sim, &message->replicate);
     for (size_t i = 0; message->type == MESSAGE_replicate && i < sim->effects.count; i++) {
         const message_t *reply = sim->effects.items[i].message;
         if (reply && reply->type == MESSAGE_replicate_reply &&
@@ -102,10 +124,11 @@ void deliveries_interrupt (sim_t *sim, const node_t *self)
         const operation_t *operation = coordinator->table[i];
         for (uint32_t k = 0; operation && k < sim->history.changes_count; k++) {
             past_write_t *put = &sim->history.changes[k];
-            for (size_t t = 0; t < HISTORY_TRIES; t++)
-                put->interrupted |= put->requests[t] == operation->id;
+            put->interrupted |= s_is_request_of (put, operation->id);
         }
     }
+    for (uint32_t k = 0; k < sim->history.changes_count; k++) /* A batch takes no time. */
+        sim->history.changes[k].interrupted |= sim->history.changes[k].hinted_us == sim->now_us;
 }
 
 /*  Returns true if the node owns a slot of the put's key, and no copy for that slot was dropped. If
