@@ -329,10 +329,13 @@ static uint32_t s_explained (const sim_t *sim, const attempt_list_t *attempts, c
 }
 
 /*  In the story `bridged` only one of the three owners is ever faulty, and each node reaches the
- *  others at least by a bypass. So a quorum of a majority or more has two owners. */
+ *  others at least by a bypass. So a quorum of a majority or more has two owners. No bypass is
+ *  awaited after half of the time-out, which a search for a reachable home can use up. */
 static void s_judge_owners (sim_t *sim, uint32_t index, uint32_t owners, uint32_t need)
 {
-    if (sim->plan.bridged && need >= 2 && owners < 2)
+    uint64_t took_us = sim->now_us - sim->history.attempts[index].sent_us;
+    bool late = 2 * took_us >= sim->plan.settings.timeout_ms * UINT64_C (1000);
+    if (sim->plan.bridged && need >= 2 && owners < 2 && !late)
         sim_fail (sim, "owners-first",
                   "attempt %u needs %u answers, and has only %u of owners, although another node "
                   "reaches them",
