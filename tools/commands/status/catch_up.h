@@ -6,7 +6,7 @@
  *  hints. All releases report that number, so the rule holds during an upgrade too.
  *
  *  A node that returns with an empty folder answers gossip before the others know that it rebuilds.
- *  So `status` also needs that each member calls itself ready. `top` reads `stats`, which lack that.
+ *  So `status` also needs each member to call itself ready. `top` reads `stats`, which lack that.
  *
  *  Also, only a node itself knows that shards of its node/shards have not joined yet.
  */
