@@ -7,12 +7,11 @@
 #include "messages/memory.h"
 #include "tools/common/print.h"
 
-/*  A summary of the other members' answers. It owns the names; each is NULL if no member fits. */
+/*  A summary of the other members' answers. It owns both names; each is NULL if no member fits. */
 typedef struct {
     uint64_t hints;
     uint64_t missing_shards, lacking_bytes; /* as in machine_status_t */
     char *silent;                           /* a member without an answer */
-    char *unready;                          /* a member for which s_is_unready holds */
     char *paused; /* the client endpoint of a member that has hints, and delivers none */
 } others_t;
 
@@ -57,11 +56,18 @@ static bool s_is_other (const status_reply_t *status, const member_status_t *mem
     return member->reachable && !bytes_equal (member->name, status->node);
 }
 
-/*  Returns true if the member says that it is not ready, although the status counts on its data. */
-static bool s_is_unready (const member_status_t *member, const json_t *reply)
+/*  Returns the first member that says that it is not ready, although the status counts on its data.
+ *  Returns NULL if there is none. */
+static const member_status_t *s_find_unready (const status_reply_t *status, const json_t *replies)
 {
-    return bytes_equal (member->state, bytes_text ("up")) && member->rebuilding == 0 &&
-           json_is_false (json_object_get (reply, "ready"));
+    for (size_t i = 0; i < status->members.count; i++) {
+        const member_status_t *member = &status->members.items[i];
+        if (s_is_other (status, member) && bytes_equal (member->state, bytes_text ("up")) &&
+            member->rebuilding == 0 &&
+            json_is_false (json_object_get (s_reply_of (member, replies), "ready")))
+            return member;
+    }
+    return NULL;
 }
 
 static void s_count (others_t *self, const member_status_t *member, const json_t *reply)
@@ -72,8 +78,6 @@ static void s_count (others_t *self, const member_status_t *member, const json_t
     self->lacking_bytes += s_number (json_object_get (reply, "machines"), "lacking_bytes");
     if (!reply && !self->silent)
         self->silent = print_text (member->name, false);
-    if (s_is_unready (member, reply) && !self->unready)
-        self->unready = print_text (member->name, false);
     if (hints > 0 && s_pauses_hints (reply) && !self->paused)
         self->paused = print_word (member->client);
 }
@@ -94,6 +98,7 @@ health_t catch_up_judge (const status_reply_t *status, const json_t *replies, ch
         (uint8_t) (others.missing_shards < UINT8_MAX ? others.missing_shards : UINT8_MAX);
     all.machines.lacking_bytes = others.lacking_bytes;
     health_t health = health_judge (&all, line);
+    const member_status_t *unready = s_find_unready (status, replies);
     char *judged = *line;
     if (others.paused)
         *line = print_format ("%s; a member has paused its hints: run `cartwheel --node %s resume "
@@ -102,14 +107,15 @@ health_t catch_up_judge (const status_reply_t *status, const json_t *replies, ch
     else if (others.silent)
         *line = print_format ("catching up%s; %s has not said whether it has hints",
                               strchr (judged, ':'), others.silent);
-    else if (others.unready)
-        *line = print_format ("catching up%s; %s is not ready yet", strchr (judged, ':'),
-                              others.unready);
+    else if (unready) {
+        char *name = print_text (unready->name, false);
+        *line = print_format ("catching up%s; %s is not ready yet", strchr (judged, ':'), name);
+        free (name);
+    }
     if (*line != judged)
         free (judged);
-    health = others.silent || others.unready ? HEALTH_CATCHING_UP : health;
+    health = others.silent || unready ? HEALTH_CATCHING_UP : health;
     free (others.silent);
-    free (others.unready);
     free (others.paused);
     return health;
 }
@@ -117,10 +123,7 @@ health_t catch_up_judge (const status_reply_t *status, const json_t *replies, ch
 char *catch_up_summary (const status_reply_t *status, const json_t *replies)
 {
     status_reply_t sure = *status;
-    for (size_t i = 0; i < status->members.count; i++) {
-        const member_status_t *member = &status->members.items[i];
-        if (s_is_other (status, member) && s_is_unready (member, s_reply_of (member, replies)))
-            sure.spare_reads = sure.spare_votes = sure.spare_zones.count = 0;
-    }
+    if (s_find_unready (status, replies))
+        sure.spare_reads = sure.spare_votes = sure.spare_zones.count = 0;
     return health_summary (&sure);
 }
