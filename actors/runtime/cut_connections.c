@@ -20,6 +20,7 @@ typedef struct {
     struct sockaddr_in6 host; /* or an IPv4 address; without a port */
     uint8_t timeouts;         /* in a row */
     bool slow;                /* Its acknowledgements come, but late. */
+    bool receives;            /* The peer's data still comes. */
 } connection_t;
 
 void cut_connections_mark (void *socket)
@@ -27,8 +28,8 @@ void cut_connections_mark (void *socket)
     zsock_set_tcp_keepalive_idle (socket, MARK_IDLE_S);
 }
 
-/*  False unless the descriptor is a marked connection that is slow or has had a time-out. */
-static bool s_read (int file, connection_t *self)
+/*  False unless the descriptor is a marked connection with at least so many time-outs. */
+static bool s_read (int file, unsigned timeouts, connection_t *self)
 {
     int idle_s = 0;
     struct tcp_info info;
@@ -38,8 +39,9 @@ static bool s_read (int file, connection_t *self)
     *self = (connection_t){
         .file = file,
         .timeouts = MIN (info.tcpi_backoff, MAX (info.tcpi_retransmits, info.tcpi_probes)),
-        .slow = info.tcpi_rtt >= SLOW_US && info.tcpi_last_ack_recv < RECENT_MS};
-    if ((self->timeouts == 0 && !self->slow) ||
+        .slow = info.tcpi_rtt >= SLOW_US && info.tcpi_last_ack_recv < RECENT_MS,
+        .receives = info.tcpi_last_data_recv < RECENT_MS};
+    if (self->timeouts < timeouts ||
         getsockopt (file, IPPROTO_TCP, TCP_KEEPIDLE, &idle_s, &(socklen_t){sizeof idle_s}) != 0 ||
         idle_s != MARK_IDLE_S ||
         getpeername (file, (void *) &self->host, &(socklen_t){sizeof self->host}) != 0)
@@ -52,7 +54,8 @@ static bool s_is_cut (const connection_t *self, const connection_t *all, size_t 
 {
     bool silent = self->timeouts >= TIMEOUTS_COUNT;
     for (size_t i = 0; silent && i < count; i++)
-        if (all[i].slow && memcmp (&all[i].host, &self->host, sizeof self->host) == 0)
+        if ((all[i].slow || (all[i].receives && self->timeouts == TIMEOUTS_COUNT)) &&
+            memcmp (&all[i].host, &self->host, sizeof self->host) == 0)
             return false;
     return silent;
 }
@@ -65,12 +68,21 @@ static void s_reset (int file)
     if (copy < 0)
         return;
     connection_t now;
-    if (s_read (copy, &now) && now.timeouts >= TIMEOUTS_COUNT) {
+    if (s_read (copy, TIMEOUTS_COUNT, &now)) {
         const struct linger none = {.l_onoff = 1};
         setsockopt (copy, SOL_SOCKET, SO_LINGER, &none, sizeof none);
         shutdown (copy, SHUT_RDWR);
     }
     close (copy);
+}
+
+static bool s_has_timeouts (long files)
+{
+    connection_t one;
+    for (int file = 0; file < files; file++)
+        if (s_read (file, 1, &one))
+            return true;
+    return false;
 }
 
 uint64_t cut_connections_reset (void)
@@ -79,10 +91,12 @@ uint64_t cut_connections_reset (void)
     folder_load ("/proc/self", "status", status, sizeof status);
     const char *field = strstr (status, TABLE_FIELD);
     long files = field ? strtol (field + strlen (TABLE_FIELD), NULL, 10) : FD_SETSIZE;
+    if (!s_has_timeouts (files))
+        return QUIET_US;
     connection_t one, *all = NULL;
     size_t count = 0;
     for (int file = 0; file < files; file++)
-        if (s_read (file, &one)) {
+        if (s_read (file, 0, &one)) {
             all = memory_grow (all, count, sizeof *all);
             all[count++] = one;
         }
@@ -90,5 +104,5 @@ uint64_t cut_connections_reset (void)
         if (s_is_cut (&all[i], all, count))
             s_reset (all[i].file);
     free (all);
-    return count > 0 ? 0 : QUIET_US;
+    return 0;
 }

@@ -5,8 +5,9 @@
  *
  *  A connection counts as cut after four time-outs in a row without an acknowledgement. That takes
  *  3 s in a LAN, and longer on a slow link, because the kernel's time-out follows the round trip.
- *  It is kept if another one to that host shows that the link is only congested. The kernel of a
- *  paused peer still acknowledges, so that peer loses nothing. A short TCP_USER_TIMEOUT would end
+ *  It is kept if another one to that host shows that the link is only congested. A receiver sees
+ *  that late, so it waits for a fifth time-out while data still comes from that host. The kernel of
+ *  a paused peer still acknowledges, so that peer loses nothing. A short TCP_USER_TIMEOUT would end
  *  all these connections, and TCP_RTO_MAX_MS needs Linux 6.15.
  *
  *  libzmq does not tell its descriptors, so the check asks each descriptor of the process.

@@ -86,13 +86,25 @@ class Cuts(ClusterCase):
             self.assertLessEqual(before.keys(), self.connections().keys())
             time.sleep(0.5)
 
-    def test_a_slow_link_keeps_its_connections(self):
+    def keeps_connections(self, rate, queue):
         before = self.connections()
-        network._run("tc", "qdisc", "replace", "dev", self.net.hosts[1].link, "root", "tbf", "rate", "200kbit", "burst", "4kb",
-                     "latency", "4s")
+        network._run("tc", "qdisc", "replace", "dev", self.net.hosts[1].link, "root", "tbf", "rate", rate, "burst", "4kb",
+                     "latency", queue)
         self.put_large(200000)
         wait_for(lambda: self.most_delivered() > 200000, "the write to arrive", 60, pause=0.5)
         self.assertLessEqual(before.keys(), self.connections().keys())
+
+    def test_a_slow_link_keeps_its_connections(self):
+        self.keeps_connections("200kbit", "4s")
+
+    def test_a_queue_that_fills_at_once_is_no_cut(self):
+        """The receiver gets no acknowledgement for over 4 s, and has measured no slow round trip."""
+        self.nodes.stop()
+        self.net.hosts[0].ip("route", "add", self.net.hosts[1].address, "dev", "eth0", "initcwnd", "80")
+        self.nodes.start()
+        self.client = self.client_of(self.nodes[0])
+        wait_for(self.is_whole, "a write to both nodes", 30)
+        self.keeps_connections("150kbit", "6s")
 
 
 if __name__ == "__main__":
