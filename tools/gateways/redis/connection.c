@@ -471,8 +471,10 @@ static struct bufferevent *s_new_bufferevent (const connections_t *self, int soc
     listener_keep_alive (socket);
     if (!self->tls)
         return bufferevent_socket_new (self->base, socket, BEV_OPT_CLOSE_ON_FREE);
-    return bufferevent_openssl_socket_new (self->base, socket, SSL_new (self->tls),
-                                           BUFFEREVENT_SSL_ACCEPTING, BEV_OPT_CLOSE_ON_FREE);
+    SSL *tls = SSL_new (self->tls);
+    return tls ? bufferevent_openssl_socket_new (self->base, socket, tls, BUFFEREVENT_SSL_ACCEPTING,
+                                                 BEV_OPT_CLOSE_ON_FREE)
+               : NULL;
 }
 
 void connections_accept (connections_t *self, int socket, bool on_sentinel_port)

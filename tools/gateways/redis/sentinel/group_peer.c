@@ -94,9 +94,11 @@ static void s_connect (group_peer_t *self)
     int size = sizeof address;
     if (evutil_parse_sockaddr_port (text + strlen ("tcp://"), (struct sockaddr *) &address, &size))
         return;
+    SSL *tls = wires->tls ? SSL_new (wires->tls) : NULL;
+    if (wires->tls && !tls)
+        return;
     const int flags = BEV_OPT_CLOSE_ON_FREE;
-    self->socket = wires->tls
-                       ? bufferevent_openssl_socket_new (wires->base, -1, SSL_new (wires->tls),
+    self->socket = tls ? bufferevent_openssl_socket_new (wires->base, -1, tls,
                                                          BUFFEREVENT_SSL_CONNECTING, flags)
                        : bufferevent_socket_new (wires->base, -1, flags);
     if (!self->socket)
