@@ -515,6 +515,7 @@
     FIELDS_STATS (F, L, R)                                                                  \
     F (RAW, stats, 0, LIMIT_EVENT_BYTES)                                                    \
     F (U64, interval, 0, UINT64_MAX) /* ms: monitor/interval, of which the latencies are */ \
+    F (BOOL, ready, 0, 1)            /* as in status_reply */                               \
     L (latency_histogram, spreads, 3)                                                       \
     L (top_key, top_keys, 256)
 

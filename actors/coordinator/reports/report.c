@@ -486,7 +486,8 @@ static bytes_t s_event (const stats_t *stats)
     return buffer_take (&buffer);
 }
 
-static void s_stats (coordinator_t *self, operation_t *operation, effects_t *effects)
+static void s_stats (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                     effects_t *effects)
 {
     stats_t stats;
     s_gather (self, &stats);
@@ -500,6 +501,7 @@ static void s_stats (coordinator_t *self, operation_t *operation, effects_t *eff
 #undef STATS_R
     GIVE (stats_reply, &stats_reply, stats, s_event (&stats));
     GIVE (stats_reply, &stats_reply, interval, self->settings.monitor_ms);
+    GIVE (stats_reply, &stats_reply, ready, s_survey_readiness (self, now_us));
     latency_histogram_list_t spreads;
     statistics_durations (&self->statistics, &spreads);
     GIVE (stats_reply, &stats_reply, spreads, spreads);
@@ -542,7 +544,7 @@ step_t report_reply (coordinator_t *self, operation_t *operation, uint64_t now_u
     } else if (operation->op == OP_STATUS)
         s_status (self, operation, now_us, effects);
     else
-        s_stats (self, operation, effects);
+        s_stats (self, operation, now_us, effects);
     return STEP_DONE;
 }
 

@@ -133,7 +133,7 @@ Test (report, a_plan_is_made_of_the_ring_and_of_what_is_here)
     rig_close (&rig);
 }
 
-/*  Asks for `status`; whether the node calls itself ready. */
+/*  Whether the node calls itself ready. `status` and `stats` must agree. */
 static bool s_ready (rig_t *rig, size_t members)
 {
     request_t request = rig_request ("status");
@@ -147,6 +147,13 @@ static bool s_ready (rig_t *rig, size_t members)
     cr_assert (HAS (status_reply, &status, transfers));
     bool ready = status.ready;
     codec_clear (&status_reply_schema, &status);
+    request = rig_request ("stats");
+    rig_ask (rig, &request);
+    rig_store_stats (rig, 5);
+    stats_reply_t stats;
+    rig_reply (rig, &stats_reply_schema, &stats, "ok");
+    cr_assert (HAS (stats_reply, &stats, ready) && stats.ready == ready);
+    codec_clear (&stats_reply_schema, &stats);
     return ready;
 }
 

@@ -4,8 +4,9 @@
 #include <stdlib.h>
 
 #include "client/answer.h"
+#include "tools/cli/broadcast.h"
 #include "tools/common/print.h"
-#include "tools/commands/status/health.h"
+#include "tools/commands/status/catch_up.h"
 #include "replicas_request.h"
 #include "room_check.h"
 #include "transfer_wait.h"
@@ -28,6 +29,22 @@ static void s_add_regions (json_t *json, const status_reply_t *status)
     json_decref (voters);
 }
 
+static bool s_only_shows (const options_t *options)
+{
+    return options->count == 0 && !options_given (options, "--deciding");
+}
+
+/*  After a change the members are not asked, because some have yet to learn that it has ended. */
+static char *s_summary (const options_t *options, const status_reply_t *status)
+{
+    json_t *replies = s_only_shows (options) && catch_up_needs_members (status)
+                          ? broadcast_status (options, status, BROADCAST_BRIEF_MS)
+                          : NULL;
+    char *summary = catch_up_summary (status, replies);
+    json_decref (replies);
+    return summary;
+}
+
 static void s_print (const options_t *options, const status_reply_t *status)
 {
     uint32_t wanted = HAS (status_reply, status, replicas) ? status->replicas : status->n;
@@ -40,7 +57,7 @@ static void s_print (const options_t *options, const status_reply_t *status)
         print_json_line (json, stdout, 2);
         return;
     }
-    char *summary = health_summary (status);
+    char *summary = s_summary (options, status);
     for (size_t i = 0; i < status->regions.count; i++) {
         print_escaped (stdout, status->regions.items[i].name, false);
         printf ("=%" PRIu32 "%s", status->regions.items[i].n,
@@ -82,7 +99,7 @@ static command_exit_t s_change (const options_t *options, cw_client_t *client,
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    if (options->count == 0 && !options_given (options, "--deciding"))
+    if (s_only_shows (options))
         return s_show (options, client);
     request_t request = {0};
     replicas_request_read (&request, options, 0);

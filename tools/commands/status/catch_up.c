@@ -127,3 +127,12 @@ char *catch_up_summary (const status_reply_t *status, const json_t *replies)
         sure.spare_reads = sure.spare_votes = sure.spare_zones.count = 0;
     return health_summary (&sure);
 }
+
+void catch_up_correct_spares (json_t *view, const status_reply_t *status, const json_t *replies)
+{
+    if (!s_find_unready (status, replies))
+        return;
+    json_integer_set (json_object_get (view, "spare_reads"), 0);
+    json_integer_set (json_object_get (view, "spare_votes"), 0);
+    json_array_clear (json_object_get (view, "spare_zones"));
+}

@@ -6,7 +6,7 @@
  *  hints. All releases report that number, so the rule holds during an upgrade too.
  *
  *  A node that returns with an empty folder answers gossip before the others know that it rebuilds.
- *  So `status` also needs each member to call itself ready. `top` reads `stats`, which lack that.
+ *  So each member must also call itself ready. The `stats` of 0.11.0 do not say that.
  *
  *  Also, only a node itself knows that shards of its node/shards have not joined yet.
  */
@@ -27,5 +27,8 @@ health_t catch_up_judge (const status_reply_t *status, const json_t *replies, ch
 /*  Like health_summary. It promises no spare node while a member has reported, only in `replies`,
  *  that it is not ready. `replies` may be NULL. */
 char *catch_up_summary (const status_reply_t *status, const json_t *replies);
+
+/*  Applies the rule of catch_up_summary to `view`, which is the status as JSON. */
+void catch_up_correct_spares (json_t *view, const status_reply_t *status, const json_t *replies);
 
 #endif

@@ -185,6 +185,7 @@ static json_t *s_describe (status_reply_t *status, bytes_t reply, const json_t *
     json_object_del (view, "id");
     if (followers)
         json_object_set_new (view, "followers", followers);
+    catch_up_correct_spares (view, status, replies);
     restart_note_add (view, view, replies);
     gateway_note_add (view, replies);
     shard_note_add (view, replies);

@@ -114,9 +114,9 @@ static void s_take (top_t *self, const status_reply_t *status)
     self->count = count;
     free (self->health);
     catch_up_judge (status, replies, &self->health);
-    json_decref (replies);
     free (self->summary);
-    self->summary = health_summary (status);
+    self->summary = catch_up_summary (status, replies);
+    json_decref (replies);
 }
 
 /*  Makes a client of all members, so that the display survives a failure of the given node. */

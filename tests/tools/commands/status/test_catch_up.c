@@ -29,6 +29,10 @@ static void s_judge (const char *text)
     cases_take (line);
     cases_note (" / ");
     cases_take (catch_up_summary (&status, replies));
+    json_t *view = cases_load ("{'spare_reads':1,'spare_votes':1,'spare_zones':['z']}");
+    catch_up_correct_spares (view, &status, replies);
+    cases_note (" ");
+    cases_take_json (view);
     json_decref (replies);
 }
 
@@ -61,10 +65,12 @@ Test (catch_up, a_member_may_know_first_that_it_has_lost_its_data)
 {
     static const case_t cases[] = {
         {"{'b':{'ready':true},'c':{'ready':true}}",
-         "healthy: ... / All nodes are up. Reads and writes continue if 1 node fails."},
+         "healthy: ... / All nodes are up. Reads and writes continue if 1 node fails. "
+         "{'spare_reads':1,'spare_votes':1,'spare_zones':['z']}"},
         {"{'b':{'ready':true},'c':{'ready':false}}",
          "catching up: cluster x, 3 of 3 nodes reachable; c is not ready yet / All nodes are up. "
-         "One failure can stop reads and conditional writes."},
+         "One failure can stop reads and conditional writes. "
+         "{'spare_reads':0,'spare_votes':0,'spare_zones':[]}"},
     };
     CASES_RUN (cases, s_judge);
 }
