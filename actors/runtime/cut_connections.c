@@ -76,13 +76,14 @@ static void s_reset (int file)
     close (copy);
 }
 
-static bool s_has_timeouts (long files)
+static unsigned s_most_timeouts (long files)
 {
+    unsigned most = 0;
     connection_t one;
     for (int file = 0; file < files; file++)
-        if (s_read (file, 1, &one))
-            return true;
-    return false;
+        if (s_read (file, most + 1, &one))
+            most = one.timeouts;
+    return most;
 }
 
 uint64_t cut_connections_reset (void)
@@ -91,8 +92,9 @@ uint64_t cut_connections_reset (void)
     folder_load ("/proc/self", "status", status, sizeof status);
     const char *field = strstr (status, TABLE_FIELD);
     long files = field ? strtol (field + strlen (TABLE_FIELD), NULL, 10) : FD_SETSIZE;
-    if (!s_has_timeouts (files))
-        return QUIET_US;
+    unsigned most = s_most_timeouts (files);
+    if (most < TIMEOUTS_COUNT)
+        return most > 0 ? 0 : QUIET_US;
     connection_t one, *all = NULL;
     size_t count = 0;
     for (int file = 0; file < files; file++)
