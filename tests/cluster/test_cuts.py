@@ -29,6 +29,9 @@ class Cuts(ClusterCase):
         self.net = network.Network(2)
         self.addCleanup(self.net.close)
         self.nodes = self.new_cluster(2, network=self.net, engine="memory", value=8 << 20)
+        self.start_nodes()
+
+    def start_nodes(self):
         self.nodes.start()
         self.client = self.client_of(self.nodes[0])
         wait_for(self.is_whole, "a write to both nodes", 30)
@@ -101,9 +104,7 @@ class Cuts(ClusterCase):
         """The receiver gets no acknowledgement for over 4 s, and has measured no slow round trip."""
         self.nodes.stop()
         self.net.hosts[0].ip("route", "add", self.net.hosts[1].address, "dev", "eth0", "initcwnd", "80")
-        self.nodes.start()
-        self.client = self.client_of(self.nodes[0])
-        wait_for(self.is_whole, "a write to both nodes", 30)
+        self.start_nodes()
         self.keeps_connections("150kbit", "6s")
 
 

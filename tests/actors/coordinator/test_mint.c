@@ -75,13 +75,19 @@ Test (mint, a_silent_minter_is_asked_again_then_another_home_with_the_same_id)
     }
 }
 
+/*  Begins a put with w = 3. Node 2 mints it, while node 1 has yet to answer its own mint. */
+static void s_second_home_mints (rig_t *rig)
+{
+    rig_open (rig, 3, 2, 3);
+    put_ask (rig, 3);
+    s_until_another (rig);
+    put_minted (rig, 2, true);
+}
+
 Test (mint, a_late_refusal_of_a_mint_does_not_repeat_the_state)
 {
     rig_t rig;
-    rig_open (&rig, 3, 2, 3);
-    put_ask (&rig, 3);
-    s_until_another (&rig);
-    put_minted (&rig, 2, true);
+    s_second_home_mints (&rig);
     cr_assert_eq (put_spread (&rig), NODE (1) | NODE (3));
     put_refuse (&rig, 1, STATUS_UNAVAILABLE);
     cr_assert_eq (put_spread (&rig), 0, "the state is queued behind the mint");
@@ -94,10 +100,7 @@ Test (mint, a_late_refusal_of_a_mint_does_not_repeat_the_state)
 Test (mint, what_two_homes_minted_goes_everywhere)
 {
     rig_t rig;
-    rig_open (&rig, 3, 2, 3);
-    put_ask (&rig, 3);
-    s_until_another (&rig);
-    put_minted (&rig, 2, true);
+    s_second_home_mints (&rig);
     rig_stored (&rig, 1, STATUS_OK);
     rig_stored (&rig, 2, STATUS_OK);
     rig_stored (&rig, 3, STATUS_OK);
