@@ -310,6 +310,7 @@ static void s_update_reading (connection_t *self)
                                                   ? &all->awaiting_permit
                                                   : NULL);
     reads = reads && self->queue_entry.queue != &all->awaiting_permit;
+    self->caller.input_paused = !reads;
     if (!self->stream)
         return;
     /* A bufferevent needs two system calls for each read, so it is used only for TLS or

@@ -3,10 +3,13 @@
  *  A worker lists a page. Child jobs then delete its keys, or read their types. A listing may show
  *  a key whose delete has not reached each owner, so recently written keys are read in any case.
  *
- *  A flush may outlast its client's patience, and the application then goes on writing. So an
- *  abandoned flush ends its work, but spares the keys that were written since it began. Only the
- *  nodes' clocks tell that, so a flush that ends in time does not depend on them.
+ *  A flush may outlast its client's patience, and the application then goes on writing. So a flush
+ *  whose client has left ends its work, but spares the keys that were written since it began, and
+ *  then replies with an error. Only the nodes' clocks tell which keys those are. A flush whose
+ *  client waits deletes every key, and does not depend on the clocks.
  */
+#include <inttypes.h>
+#include <stdio.h>
 #include <sys/param.h>
 
 #include "client/clock.h"
@@ -27,7 +30,8 @@
 
 enum { SCAN, KEYS, DBSIZE, FLUSHDB, FLUSHALL }; /* variants */
 
-/*  The state of a job. Its `step` is the next key of the page, and its `sum` counts keys. */
+/*  The state of a job. Its `step` is the next key of the page, and its `sum` counts the keys
+ *  that a listing has found, or that a flush has spared. */
 typedef struct {
     task_t task;
     job_t *job;
@@ -140,14 +144,15 @@ static bool s_spares (const walk_t *walk, int64_t written_ms)
     const job_t *root = walk->job->root;
     int64_t timeout_ms = root->caller->service->options->timeout_ms;
     int64_t now_ms = (int64_t) clock_now_ms (), began_ms = (int64_t) walk->began_ms;
-    /* Unread commands may hide a hang-up, so the time-out counts as one. */
-    if (written_ms > began_ms && now_ms > began_ms + timeout_ms)
+    if (written_ms > began_ms && now_ms > began_ms + timeout_ms &&
+        caller_may_hide_hang_up (root->caller))
         return true;
     /* In a pipeline, the client may have left long before the flush began. */
     return written_ms > MIN (began_ms, (int64_t) root->command.arrived_ms + timeout_ms) &&
            caller_has_left (root->caller);
 }
 
+/*  Its reply is not empty if it has spared the key. */
 static void s_delete (action_t *self, key_copy_t *key)
 {
     const job_t *job = (job_t *) self;
@@ -156,6 +161,8 @@ static void s_delete (action_t *self, key_copy_t *key)
         walk->offset_ms = MAX (walk->offset_ms, key->now_ms - (int64_t) clock_now_ms ());
     if (key->read->now == 0 || !s_spares (walk, s_written_ms (job, key) - walk->offset_ms))
         key_copy_delete (key);
+    else if (key->type != KEY_NONE)
+        resp_null (&self->reply);
 }
 
 /*  Shows a key, or starts a child for it. */
@@ -174,6 +181,19 @@ static void s_visit (job_t *self, const walk_t *walk, bytes_t stored)
     self->caller->database = self->database;
 }
 
+/*  The error is a reply and no outcome, so that the rest of a MULTI still runs. */
+static void s_report_spared (job_t *self)
+{
+    char text[LIMIT_SENTENCE_BYTES];
+    snprintf (text, sizeof text,
+              "the flush has kept %" PRId64
+              " key%s written while it ran, because its client seemed "
+              "to have left; send it again on a connection of its own, and wait for the reply",
+              self->sum, self->sum == 1 ? " that was" : "s that were");
+    resp_error (&self->action.reply, "ERR %s", text);
+    command_say ("warning: %s", text);
+}
+
 static void s_answer (job_t *self, uint64_t cursor)
 {
     uint8_t room[RESP_DIGITS_BYTES];
@@ -188,6 +208,8 @@ static void s_answer (job_t *self, uint64_t cursor)
         resp_array (reply, (size_t) self->sum);
     else if (variant == DBSIZE)
         resp_integer (reply, self->sum);
+    else if (self->sum > 0)
+        s_report_spared (self);
     else
         resp_status (reply, "OK");
     resp_append (reply, &keys);

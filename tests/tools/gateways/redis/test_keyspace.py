@@ -1,5 +1,9 @@
 #!/usr/bin/python3
 """test_keyspace.py - the listings and flushes of `cartwheel redis`."""
+import socket
+
+import zmq
+
 import harness
 from cluster import ClusterCase
 from harness import wait_for
@@ -56,7 +60,41 @@ class Keyspace(ClusterCase):
             tapped.forward(held)
             wait_for(lambda: b"connected_clients:1\r" in tapped("INFO clients"), "the end of the flush", SECONDS)
             self.assertEqual(sorted(wire("KEYS", "*")), [b"cart", b"count", b"id", b"lock", b"session"], flush[:3])
+            self.assertIn(b"the flush has kept 5 keys", tapped.gateway.process.stderr.readline())
             self.assertEqual((tapped("FLUSHDB"), wire("DBSIZE")), (b"OK", 0))
+
+    def slow_flush(self, behind=b"", half_closes=False):
+        """Renews a session while a flush outlasts the time-out. Returns the flush's reply, the keys that are left, and the gateway."""
+        wire, tapped = RedisGateway(self, [self.cluster[0]], "--allow-flush").connect(), TappedGateway(
+            self, self.cluster[0], "--allow-flush", "--timeout", "2000")
+        wire.pipeline([["FLUSHALL"], ["SET", "session", "anna", "EX", 900], *(["SET", "page:%d" % i, 1] for i in range(100))])
+        self.pass_time(wire)
+        client = tapped.wire
+        client.socket.sendall(b"FLUSHDB\n" + behind)
+        held = tapped.hold("keys")
+        if half_closes:
+            client.socket.shutdown(socket.SHUT_WR)
+        self.pass_time(wire)
+        self.assertEqual(wire("EXPIRE", "session", 1800), 1)
+        for _ in range(8):  # No single request may take as long as the time-out.
+            self.pass_time(wire)
+            tapped.forward(held)
+            held = tapped.hold("keys")
+        tapped.forward(held)
+        while tapped.relay in zmq.select([tapped.relay, client.socket], [], [], SECONDS)[0]:
+            tapped.pass_on()
+        return client.receive(), wire("KEYS", "*"), tapped.gateway
+
+    def test_a_flush_whose_client_waits_deletes_renewed_keys(self):
+        for behind in b"", b"PING\n" * 1000:
+            self.assertEqual(self.slow_flush(behind)[:2], (("+", b"OK"), []))
+
+    def test_a_flush_that_has_spared_a_key_does_not_answer_ok(self):
+        for how in {"behind": encode(["ECHO", "x" * 1000]) * 90}, {"half_closes": True}:
+            (kind, text), left, gateway = self.slow_flush(**how)
+            self.assertEqual((kind, left), ("-", [b"session"]))
+            self.assertRegex(text, b"^ERR the flush has kept 1 key that was written")
+            self.assertIn(b"the flush has kept 1 key", gateway.process.stderr.readline())
 
     @staticmethod
     def pass_time(wire):

@@ -46,6 +46,11 @@ bool caller_has_left (const caller_t *self)
     return self->socket < 0 || poll (&(struct pollfd){self->socket, POLLRDHUP, 0}, 1, 0) > 0;
 }
 
+bool caller_may_hide_hang_up (const caller_t *self)
+{
+    return self->input_paused && poll (&(struct pollfd){self->socket, POLLIN, 0}, 1, 0) > 0;
+}
+
 uint64_t caller_spend (caller_t *self, uint64_t began_us)
 {
     uint64_t took_us = clock_now_us () - began_us;

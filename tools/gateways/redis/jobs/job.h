@@ -109,6 +109,7 @@ typedef struct caller {
     size_t request_bytes, reply_bytes;     /* that its jobs hold */
     size_t unsent_bytes;
     size_t window;        /* how many jobs, or children of one, should run at once */
+    bool input_paused;    /* The gateway does not read its socket at present. */
     bool has_skipped_job; /* a batch has left one of its jobs waiting */
     struct {
         bool has_batch; /* A batch has begun for one of its jobs. */
@@ -310,6 +311,9 @@ void caller_note_idle (caller_t *self);
 void caller_wake (caller_t *self);
 /*  Returns true if the client has closed its connection, even if input is still unread. */
 bool caller_has_left (const caller_t *self);
+/*  Returns true if the gateway has stopped reading, and input waits in the socket. The client may
+ *  then have closed its connection behind further input, which has no room to arrive. */
+bool caller_may_hide_hang_up (const caller_t *self);
 /*  Each connection has a *slice* of time in each pass of the event loop. When that is used up, its
  *  further commands wait for the next pass. The first function returns the time since
  *  `began_us`. */
