@@ -7,7 +7,7 @@ s/\]\(\.\.\/(\.\.|man|redis|develop|operate|reference|internals|getting-started|
 s/(\]\(|docs\/)(redis|develop|operate|reference)\//\1/g
 # NEWS.md and SECURITY.md are in the top folder of the sources, and are installed beside the guides.
 s/\]\(\.\.\/(NEWS|SECURITY)\.md/](\1.md/g
-s/\]\((client|config|tests|tools)\//](..\/\1\//g
+s/\]\((client|config|examples|tests|tools)\//](..\/\1\//g
 s/\]\(docs\//](/g
 # Two pages of the internals have released formats, and are installed. Those to which they link are not.
 s/\]\(internals\/(backup-formats|gateway-protocol)/](\1/g

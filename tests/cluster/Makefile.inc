@@ -15,6 +15,7 @@ EXTRA_DIST += \
 	%D%/lib/data_folders.py \
 	%D%/lib/direct_caller.py \
 	%D%/lib/disk.py \
+	%D%/lib/example_programs.py \
 	%D%/lib/export_files.py \
 	%D%/lib/failover_rig.py \
 	%D%/lib/failover_ways.py \
@@ -49,6 +50,7 @@ EXTRA_DIST += \
 	%D%/lib/sharded.py \
 	%D%/lib/sources.py \
 	%D%/lib/subscriber.py \
+	%D%/lib/terminal.py \
 	%D%/lib/ways.py \
 	%D%/lib/web_gateway.py \
 	%D%/lib/writers.py

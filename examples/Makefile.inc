@@ -1,0 +1,14 @@
+##  Makefile.inc - small programs that use only ZeroMQ and MessagePack
+
+EXTRA_DIST += \
+	%D%/README.md \
+	%D%/failover.py \
+	%D%/node/package-lock.json \
+	%D%/node/package.json \
+	%D%/node/req.js \
+	%D%/req.py \
+	%D%/watch.py \
+	%D%/with_token.py
+
+test_programs += %D%/cart
+%C%_cart_LDADD = $(CZMQ_LIBS) $(ZMQ_LIBS) $(MSGPACK_LIBS)
