@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_guides.py - README.md, those of config/ and its clusters, and the operator's pages in docs/, from top to bottom, as a
+"""test_guides.py - README.md, those of examples/, config/ and its clusters, and the operator's pages in docs/, from top to bottom, as a
 reader would type them, in one shell.
 
 Blocks marked `sh` are run; a block marked `text` behind one has lines that its output must have, in order, with `...` for
@@ -18,6 +18,7 @@ import harness
 from pages import blocks, pattern
 from real_redis import REDIS
 from sources import SOURCE
+from terminal import Terminal
 
 SECONDS = 300
 
@@ -30,7 +31,8 @@ class Reader(unittest.TestCase):
         self.addCleanup(shutil.rmtree, self.folder)
         self.clone = os.path.join(self.folder, "clone")
         self.make_clone()
-        for path in glob.glob(os.path.join(self.clone, "config/**/node*.cfg"), recursive=True):
+        for path in (glob.glob(os.path.join(self.clone, "config/**/node*.cfg"), recursive=True) +
+                     glob.glob(os.path.join(self.clone, "examples/*.py"))):
             with open(path, encoding="utf-8") as file:
                 text = self.moved(file.read())
             with open(path, "w", encoding="utf-8") as file:
@@ -39,6 +41,25 @@ class Reader(unittest.TestCase):
     def moved(self, text):
         return text.replace("127.0.0.1", harness.address())
 
+    def environment(self):
+        return {**os.environ, "HOME": self.folder, "XDG_DATA_HOME": self.folder, "PYTHONDONTWRITEBYTECODE": "1",
+                "CARTWHEEL_NODE": self.moved("tcp://127.0.0.1:7101")}
+
+    def type_in(self, page):
+        """For a page whose programs print from the background: types each step at a terminal, and waits for the step's lines,
+        in any order, before the next step."""
+        with Terminal(["bash", "-eu"], stdin=subprocess.PIPE, text=True, cwd=self.clone, env=self.environment()) as shell, \
+                shell.process.stdin as keyboard:
+            print("trap 'kill $(jobs -p) 2>/dev/null || true; build/cartwheel-cluster stop config/three' EXIT", file=keyboard)
+            for text, wanted in blocks(page):
+                shell.clear()
+                print(self.moved(text) + "echo ====", file=keyboard, flush=True)
+                shell.expect("====", *wanted)
+                if os.environ.get("SHOW"):
+                    print(shell.text())
+            print("exit", file=keyboard, flush=True)
+            self.assertEqual(shell.process.wait(SECONDS), 0)
+
     def follow(self, page, end="cartwheel-cluster stop ~/shop", seconds=SECONDS, first=(), then=()):
         """Runs the steps `first`, the page, and `then` the next pages; `end` ends the nodes. Returns all output."""
         steps = [*first, *(step for one in (page, *then) for step in blocks(one))]
@@ -46,9 +67,7 @@ class Reader(unittest.TestCase):
         marks = "".join("echo '==== %d'\n%s" % pair for pair in enumerate(self.moved(text) for text, _ in steps))
         script = "set -eu\ntrap '%s' EXIT\n" % end + marks
         done = subprocess.run(["bash", "-c", script], cwd=self.clone, stdin=subprocess.DEVNULL, text=True, timeout=seconds,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                              env={**os.environ, "HOME": self.folder, "XDG_DATA_HOME": self.folder, "PYTHONDONTWRITEBYTECODE": "1",
-                                   "CARTWHEEL_NODE": self.moved("tcp://127.0.0.1:7101")})
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, env=self.environment())
         self.assertEqual(done.returncode, 0, done.stdout)
         if os.environ.get("SHOW"):
             print(done.stdout)
@@ -65,7 +84,9 @@ class Reader(unittest.TestCase):
 class Guides(Reader):
     def make_clone(self):
         """As far as the pages look into it, with the programs in build/."""
-        shutil.copytree(os.path.join(SOURCE, "config"), os.path.join(self.clone, "config"))
+        shutil.copytree(os.path.join(SOURCE, "config"), os.path.join(self.clone, "config"),
+                        ignore=shutil.ignore_patterns("data", "run"))  # of somebody who has followed README in these sources
+        shutil.copytree(os.path.join(SOURCE, "examples"), os.path.join(self.clone, "examples"), ignore=shutil.ignore_patterns("node"))
         os.symlink(os.path.dirname(harness.program()), os.path.join(self.clone, "build"))
 
     def test_continuous_backup(self):
@@ -76,6 +97,9 @@ class Guides(Reader):
 
     def test_disk_format(self):
         self.follow("docs/internals/disk-format.md")
+
+    def test_examples(self):
+        self.type_in("examples/README.md")
 
     def test_five_nodes(self):
         self.follow("config/five/README.md", "cartwheel-cluster stop config/five")
@@ -90,17 +114,15 @@ class Guides(Reader):
         self.follow("docs/operate/operations.md", then=["docs/operate/deployment.md", "docs/operate/members.md", "docs/operate/recovery.md", "docs/operate/backups.md"])
 
     def test_readme(self):
-        """Also its program, and a node without a configuration: that gets the file which its first start would write."""
         with open(os.path.join(SOURCE, "README.md"), encoding="utf-8") as file:
             page = file.read()
-        program, output = re.search(r"^```python\n(.*?)^```\n```text\n(.*?)^```$", page, re.MULTILINE | re.DOTALL).groups()
+        self.assertLess(len(page.split()), 1100)
+        self.assertRegex("\n".join(page.splitlines()[:40]), r"\nbash tools/setup .*\nbash tests/run ")
+        [program] = re.findall(r"^```python\n(.*?)^```$", page, re.MULTILINE | re.DOTALL)
         with open(os.path.join(self.clone, "cart.py"), "w", encoding="utf-8") as file:
             file.write(program)
         os.symlink(os.path.join(os.path.abspath(SOURCE), "client"), os.path.join(self.clone, "client"))
-        os.makedirs(os.path.join(self.folder, "cartwheel"))
-        shutil.copy(os.path.join(self.clone, "config/node.cfg"), os.path.join(self.folder, "cartwheel/node1.cfg"))
-        said = self.follow("README.md", "kill $(jobs -p) 2>/dev/null || true")
-        self.assertIn("\n" + output, said)
+        self.type_in("README.md")
         with open(os.path.join(self.clone, "build/Makefile"), encoding="utf-8") as file:
             rules = file.read()
         with open(os.path.join(SOURCE, "docs/install.md"), encoding="utf-8") as file:
