@@ -7,6 +7,7 @@ the precaution, so the tests are known to reach the fault.
 import os
 import runpy
 import threading
+import unittest.mock
 
 import zmq
 
@@ -83,6 +84,26 @@ class Example(ClusterCase):
         del late["put_id"]
         self.on(0).ok(**late)
         self.expect_everywhere(key, b"milk")
+
+    def test_a_node_that_freezes_between_the_ping_and_the_put(self):
+        """The put waits in the frozen node's connection, where closing the socket cannot reach it."""
+        key, node, exchange = self.new_key(), self.cluster[0], call.__globals__["exchange"]
+
+        def freezing(socket, request, wait_ms):
+            if request["op"] == "put" and "again" not in request:
+                node.pause()
+            return exchange(socket, request, wait_ms)
+
+        self.addCleanup(node.resume)
+        with unittest.mock.patch.dict(call.__globals__, exchange=freezing):
+            reply = call([one.client_endpoint for one in self.cluster.nodes], "put", key=key, value=b"milk")
+        self.assertEqual(reply["status"], "ok", reply)
+        context = self.on(1).expect_values(key, b"milk")
+        self.delete(key, context)
+        node.resume()
+        self.cluster.wait_ready().wait_drained()
+        self.cluster.wait_equal([key])
+        self.expect_everywhere(key)
 
     def test_a_put_that_was_given_up(self):
         """No node has seen the put_id, so only the deadline protects the key. The refusal by the dead node hides no doubt."""
