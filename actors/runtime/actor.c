@@ -422,14 +422,23 @@ static void s_set_item (zmq_pollitem_t *item, void *handle, bool used)
         poll_used (item);
 }
 
-static void s_count_limits (shell_t *self)
+static void s_log_refusal (shell_t *self, const char *what, int error, const char *consequence)
 {
-    connection_limit_t *peers = transport_limit (self->transport);
-    if (self->clients)
-        drop_counters_add (&self->drops, DROP_SHUT,
-                           connection_limit_news (client_socket_limit (self->clients)), "clients");
-    if (peers)
-        drop_counters_add (&self->drops, DROP_SHUT, connection_limit_news (peers), "peers");
+    if (error == 0)
+        return;
+    char line[LIMIT_SENTENCE_BYTES];
+    snprintf (line, sizeof line, "the kernel refused to %s (%s), so %s", what, strerror (error),
+              consequence);
+    s_log (self, LEVEL_WARNING, line);
+}
+
+static void s_count_limit (shell_t *self, connection_limit_t *limit, const char *whose)
+{
+    if (!limit)
+        return;
+    drop_counters_add (&self->drops, DROP_SHUT, connection_limit_news (limit), whose);
+    s_log_refusal (self, "hold back new connections", connection_limit_refusal (limit),
+                   "surplus ones are closed and their requests are lost; raise `ulimit -n`");
 }
 
 static void s_iterate (shell_t *self)
@@ -460,8 +469,12 @@ static void s_iterate (shell_t *self)
     }
     if (stepped)
         s_step_kind (self, EVENT_DRAINED);
-    s_count_limits (self);
+    s_count_limit (self, self->clients ? client_socket_limit (self->clients) : NULL, "clients");
+    s_count_limit (self, transport_limit (self->transport), "peers");
     scheduling_note (&self->scheduling, requests, self->now_us);
+    s_log_refusal (self, "change the scheduling policy", scheduling_refusal (&self->scheduling),
+                   "this node uses more CPU time under load; allow sched_setscheduler, or set "
+                   "node/scheduling = normal");
     char line[LIMIT_SENTENCE_BYTES];
     while (drop_counters_line (&self->drops, self->now_us, line, sizeof line))
         s_log (self, LEVEL_WARNING, line);

@@ -2,6 +2,7 @@
 #include "connection_limit.h"
 
 #include <linux/filter.h>
+#include <netinet/in.h>
 #include <poll.h>
 #include <stdatomic.h>
 #include <sys/resource.h>
@@ -23,6 +24,7 @@
 #define RETRY_MS 100      /* between two checks of a shut socket */
 #define NOTICES_MAX 1000u /* read at a time */
 #define PROBES_MAX 256u   /* descriptors that one system call tests */
+#define TTL_MAX 255       /* of a packet */
 
 struct connection_limit {
     void *socket;                       /* the caller's */
@@ -37,6 +39,9 @@ struct connection_limit {
     size_t held_count;
     connection_limit_kind_t kind;
     bool shut;
+    atomic_bool was_shut;      /* at some time, so a connection may have inherited that */
+    atomic_int refusal;        /* 0, or the errno with which the kernel first refused to shut it */
+    bool refusal_told;         /* the owner's thread alone uses it */
     connection_limits_t *all;  /* of the node */
     connection_limits_t alone; /* replaces them if `listen` has none */
     connection_limit_t *next;  /* in `all` */
@@ -109,6 +114,36 @@ static void s_release (connection_limit_t *self)
 
 /* ---- shutting and opening ---- */
 
+static bool s_set_filter (int fd, int name)
+{
+    struct sock_filter nothing[] = {BPF_STMT (BPF_RET | BPF_K, 0)};
+    const struct sock_fprog program = {.len = 1, .filter = nothing};
+    return setsockopt (fd, SOL_SOCKET, name, &program, sizeof program) == 0;
+}
+
+/*  An IPv6 socket also takes IPv4 packets, so it needs both options. */
+static bool s_set_min_ttl (int fd, int ttl)
+{
+    int family;
+    return getsockopt (fd, SOL_SOCKET, SO_DOMAIN, &family, &(socklen_t){sizeof family}) == 0 &&
+           setsockopt (fd, IPPROTO_IP, IP_MINTTL, &ttl, sizeof ttl) == 0 &&
+           (family != AF_INET6 ||
+            setsockopt (fd, IPPROTO_IPV6, IPV6_MINHOPCOUNT, &ttl, sizeof ttl) == 0);
+}
+
+static void s_drop_packets (connection_limit_t *self, int fd)
+{
+    if (!s_set_filter (fd, SO_ATTACH_FILTER) && !s_set_min_ttl (fd, TTL_MAX) && !self->refusal)
+        self->refusal = errno;
+}
+
+/*  Undoes s_drop_packets. A call fails only where there is nothing to undo. */
+static void s_pass_packets (int fd)
+{
+    (void) s_set_filter (fd, SO_DETACH_FILTER);
+    (void) s_set_min_ttl (fd, 0);
+}
+
 static void s_notice (connection_limit_t *self, int event, uint32_t value)
 {
     if (event == ZMQ_EVENT_LISTENING && self->kind == CONNECTION_LIMIT_CLIENTS &&
@@ -121,6 +156,9 @@ static void s_notice (connection_limit_t *self, int event, uint32_t value)
         self->further_count++;
     } else if (event == ZMQ_EVENT_ACCEPTED && value >= self->max - s_floor (self))
         shutdown ((int) value, SHUT_RDWR); /* libzmq reads the end, and closes the descriptor */
+    /* A connection whose handshake ends while the socket is shut inherits the socket's options. */
+    if (event == ZMQ_EVENT_ACCEPTED && self->was_shut)
+        s_pass_packets ((int) value);
     self->stopped = self->stopped || event == ZMQ_EVENT_MONITOR_STOPPED;
     if (self->handshakes)
         failed_handshakes_notice (self->handshakes, event, value);
@@ -139,16 +177,23 @@ static bool s_notices (connection_limit_t *self)
     return count > 0;
 }
 
-/*  Attaches or detaches the filter. Returns whether that succeeded. */
-static bool s_filter (connection_limit_t *self, bool shut)
+/*  The socket counts as shut even if the kernel refuses, so that the log still names the limit. */
+static void s_shut (connection_limit_t *self)
 {
-    struct sock_filter nothing[] = {BPF_STMT (BPF_RET | BPF_K, 0)};
-    const struct sock_fprog program = {.len = 1, .filter = nothing};
-    int name = shut ? SO_ATTACH_FILTER : SO_DETACH_FILTER;
+    self->shut = true;
+    self->was_shut = true;
+    s_drop_packets (self, self->listener);
     for (size_t i = 0; i < self->further_count; i++)
-        (void) setsockopt (self->further[i], SOL_SOCKET, name, &program, sizeof program);
-    return self->listener >= 0 &&
-           setsockopt (self->listener, SOL_SOCKET, name, &program, sizeof program) == 0;
+        s_drop_packets (self, self->further[i]);
+    atomic_fetch_add_explicit (&self->news, 1, memory_order_relaxed);
+}
+
+static void s_open (connection_limit_t *self)
+{
+    self->shut = false;
+    s_pass_packets (self->listener);
+    for (size_t i = 0; i < self->further_count; i++)
+        s_pass_packets (self->further[i]);
 }
 
 /*  The free descriptors that the socket needs to stay open, or to open again. */
@@ -168,11 +213,10 @@ static bool s_check (connection_limit_t *self)
     rlim_t spare = s_free (self, wanted);
     bool any_shut = false, all_shut = true;
     for (connection_limit_t *one = self->all->first; one; one = one->next) {
-        if (!one->shut && spare < s_need (one) && s_filter (one, true)) {
-            one->shut = true;
-            atomic_fetch_add_explicit (&one->news, 1, memory_order_relaxed);
-        } else if (one->shut && spare >= s_need (one) && s_hold (one) && s_filter (one, false)) {
-            one->shut = false;
+        if (!one->shut && spare < s_need (one) && one->listener >= 0)
+            s_shut (one);
+        else if (one->shut && spare >= s_need (one) && s_hold (one)) {
+            s_open (one);
             spare = s_free (self, wanted);
         }
         any_shut = any_shut || one->shut;
@@ -273,4 +317,12 @@ unsigned connection_limit_news (connection_limit_t *self)
     if (atomic_load_explicit (&self->news, memory_order_relaxed) == 0)
         return 0; /* Each iteration asks, and an exchange is slow. */
     return atomic_exchange_explicit (&self->news, 0, memory_order_relaxed);
+}
+
+int connection_limit_refusal (connection_limit_t *self)
+{
+    int error = self->refusal_told ? 0 : self->refusal;
+    if (error)
+        self->refusal_told = true;
+    return error;
 }

@@ -4,9 +4,9 @@
  *  the node could reach no peer. After EMFILE, ZeroMQ accepts again at once and keeps a core busy.
  *  If the socket were unbound, the connections that exist would close.
  *
- *  libzmq notifies a thread of each connection. If few descriptors are left, this thread attaches a
- *  filter to the listening socket, and the kernel drops new connections. TCP repeats them until the
- *  filter is gone. No actor could do this in time, because a burst is over in a millisecond.
+ *  libzmq notifies a thread of each connection. If few descriptors are left, this thread shuts the
+ *  listening socket: the kernel drops new connections, and TCP repeats them until it opens again.
+ *  No actor could do this in time, because a burst is over in a millisecond.
  *
  *  The kernel accepts more connections until the thread wakes. Each open socket therefore holds
  *  some descriptors in reserve. They are released when all sockets of the node are shut. A thread
@@ -21,6 +21,11 @@
 #include "input_hooks.h"
 #include "socket.h"
 
+/*  The limit of one socket. It shuts the socket with a filter that drops all packets. Recent
+ *  kernels allow that only with CAP_NET_ADMIN. The socket then demands a TTL of 255 (RFC 5082),
+ *  which needs no privilege. Systems send with 64 or 128, and each router subtracts one. If a
+ *  neighbour sends with 255, or the kernel refuses both ways, the thread still ends the
+ *  connections that take the last descriptors. */
 typedef struct connection_limit connection_limit_t;
 
 /*  The limits of one node. A connection at one socket can shut all of them. */
@@ -50,5 +55,8 @@ bool connection_limits_are_watched (connection_limits_t *all);
 
 /*  How often the socket was shut since the last call. */
 unsigned connection_limit_news (connection_limit_t *self);
+/*  If the kernel has refused all ways to shut the socket, this returns the errno once. Otherwise it
+ *  returns 0. */
+int connection_limit_refusal (connection_limit_t *self);
 
 #endif

@@ -2,21 +2,23 @@
 #include "scheduling.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <sched.h>
 #include <stdlib.h>
 
 #define WRITE_REQUESTS_COUNT 2u /* A conditional write counts as so many more requests. */
 
 /*  Linux has a policy for each thread. Only threads with the policy `from` change. */
-static void s_change (int from, int to)
+static void s_change (scheduling_t *self, int from, int to)
 {
     DIR *threads = opendir ("/proc/self/task");
     if (!threads)
         return;
     for (const struct dirent *entry; (entry = readdir (threads));) {
         pid_t thread = (pid_t) strtol (entry->d_name, NULL, 10);
-        if (thread > 0 && sched_getscheduler (thread) == from)
-            sched_setscheduler (thread, to, &(struct sched_param){0});
+        if (thread > 0 && sched_getscheduler (thread) == from &&
+            sched_setscheduler (thread, to, &(struct sched_param){0}) != 0 && errno != ESRCH)
+            self->refusal = errno; /* ESRCH only says that the thread has ended */
     }
     closedir (threads);
 }
@@ -26,7 +28,7 @@ void scheduling_init (scheduling_t *self, scheduling_mode_t mode)
     bool normal = sched_getscheduler (0) == SCHED_OTHER;
     *self = (scheduling_t){.adapts = normal && mode == SCHEDULING_AUTO};
     if (normal && mode == SCHEDULING_BATCH)
-        s_change (SCHED_OTHER, SCHED_BATCH);
+        s_change (self, SCHED_OTHER, SCHED_BATCH);
 }
 
 void scheduling_note_write (scheduling_t *self)
@@ -54,13 +56,21 @@ void scheduling_note (scheduling_t *self, size_t requests, uint64_t now_us)
         self->hold_us = now_us + SCHEDULING_HOLD_US;
     bool batch = now_us < self->hold_us;
     if (batch != self->batch)
-        s_change (batch ? SCHED_OTHER : SCHED_BATCH, batch ? SCHED_BATCH : SCHED_OTHER);
+        s_change (self, batch ? SCHED_OTHER : SCHED_BATCH, batch ? SCHED_BATCH : SCHED_OTHER);
     self->batch = batch;
+}
+
+int scheduling_refusal (scheduling_t *self)
+{
+    int error = self->refusal_told ? 0 : self->refusal;
+    if (error)
+        self->refusal_told = true;
+    return error;
 }
 
 void scheduling_clear (scheduling_t *self)
 {
     if (self->batch)
-        s_change (SCHED_BATCH, SCHED_OTHER);
+        s_change (self, SCHED_BATCH, SCHED_OTHER);
     *self = (scheduling_t){.adapts = false};
 }

@@ -28,6 +28,8 @@ typedef struct {
     size_t queued;      /* requests that waited behind another one in this window */
     uint64_t window_us; /* the end of the window */
     uint64_t hold_us;   /* the end of SCHED_BATCH */
+    int refusal;        /* 0, or the errno of the kernel's last refusal */
+    bool refusal_told;
 } scheduling_t;
 
 /*  With SCHEDULING_BATCH, sets the policy of all threads. Later threads inherit it. */
@@ -40,5 +42,8 @@ void scheduling_note_write (scheduling_t *self);
 /*  Notes the number of client requests in an iteration, 0 too. It may set the policy of all
  *  threads. */
 void scheduling_note (scheduling_t *self, size_t requests, uint64_t now_us);
+/*  If the kernel has refused a change of the policy, this returns the errno once. Otherwise it
+ *  returns 0. */
+int scheduling_refusal (scheduling_t *self);
 
 #endif

@@ -7,6 +7,7 @@ bounded; the figures are printed.
 Environment: STUCK_SECONDS (4), for how long a peer stands still.
 """
 import contextlib
+import ctypes
 import itertools
 import os
 import resource
@@ -35,6 +36,7 @@ RSS_HEARD = 50 * MB  # above what it was, once their connections are closed
 RSS_FLOOD = 1500 * MB  # usually 700 to 1100; more of what ZeroMQ has read waits where the machine is busy
 RSS_BURST = 900 * MB  # 160 MB that arrive, 256 MB in progress, and their copies
 RSS_AFTER = 150 * MB  # above what it was, some seconds after a flood
+PR_CAPBSET_DROP = 24
 CROWD = 800  # connections of which most are too many for a node with few file descriptors
 SPARE = 4  # file descriptors that nobody who connects may take, however late the gates wake
 KNOCKS_SECONDS = 4  # who was not let in knocks again after 1 and 3 s, all at once: TCP does
@@ -364,6 +366,15 @@ class Few:
         resource.setrlimit(resource.RLIMIT_NOFILE, (self.most, self.most))
 
 
+class Unprivileged(Few):
+    """As under the service unit, the node has no capabilities."""
+
+    def enter(self):
+        super().enter()
+        for capability in range(64):  # For an ordinary user this fails, and there is nothing to drop.
+            ctypes.CDLL(None).prctl(PR_CAPBSET_DROP, capability, 0, 0, 0)
+
+
 class Connections(harness.Case):
     options = None
 
@@ -398,8 +409,33 @@ class Connections(harness.Case):
             for key in stored:
                 self.assertEqual(client.op("get", key=key, timeout=10000)["status"], "ok")
 
+    def test_a_surplus_client_waits_for_its_reply(self):
+        for shim in "on", "off":
+            with self.subTest(shim=shim), Node(host=Unprivileged(), environment={"CARTWHEEL_SHIM": shim}) as node:
+                node.client.ping()
+                streams = []
+
+                def crowd(node=node, streams=streams):
+                    if len(streams) < CROWD:
+                        streams.extend(self.connect(node.client_endpoint, 4))
+                    return "raise `ulimit -n`" in node.errors()
+                wait_for(crowd, "the log to name the limit", 60, pause=0.01)
+                with zmq.Context.instance().socket(zmq.REQ) as surplus:
+                    surplus.linger = 0
+                    surplus.connect(node.client_endpoint)
+                    surplus.send(pack({"op": "get", "key": b"cart"}))
+                    self.assertEqual(node.client.op("put", key=b"cart", value=b"milk")["status"], "ok")
+                    with socket.create_connection(host_port(node.peer), harness.REPLY_SECONDS) as peer:
+                        self.assertTrue(peer.recv(1), "a peer is greeted")
+                    self.assertFalse(surplus.poll(500), "the surplus client was let in")
+                    for stream in streams:
+                        stream.close()
+                    self.assertTrue(surplus.poll(60000), "the surplus client has no reply")
+                    self.assertEqual(harness.unpack(surplus.recv())["values"], [b"milk"])
+                self.assertNotIn("the kernel refused", node.errors())
+
     def test_idle_connections_do_not_take_the_last_descriptors(self):
-        node = Node(host=Few(), value="1MB", durability="batch", interval=500)
+        node = Node(host=Unprivileged(), value="1MB", durability="batch", interval=500)
         self.addCleanup(node.close)
         client = Client(node.client_endpoint)
         self.addCleanup(client.close)

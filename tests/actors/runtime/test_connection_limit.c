@@ -10,6 +10,7 @@
 
 #define COUNT_MAX 1000u /* the guarding thread may be late by an eighth of these */
 #define LAST 100u
+#define TEST_SECONDS 240u
 
 typedef struct {
     void *socket; /* ROUTER */
@@ -22,6 +23,7 @@ typedef struct {
 
 static void s_init (rig_t *rig)
 {
+    alarm (TEST_SECONDS); /* a socket that never shuts must fail the test, and not hang it */
     memset (rig, 0, sizeof *rig);
     struct rlimit limit = {COUNT_MAX, COUNT_MAX};
     cr_assert_eq (setrlimit (RLIMIT_NOFILE, &limit), 0); /* each test is a process of its own */
@@ -77,10 +79,35 @@ static void s_crowd (rig_t *rig)
     }
 }
 
-Test (connection_limit, it_shuts_before_the_last_descriptor_and_opens_again)
+static int s_listener (const rig_t *rig)
+{
+    for (int fd = 0; fd < (int) COUNT_MAX; fd++) {
+        struct sockaddr_in own = {0};
+        int accepts;
+        if (getsockname (fd, (struct sockaddr *) &own, &(socklen_t){sizeof own}) == 0 &&
+            own.sin_family == AF_INET && own.sin_port == rig->address.sin_port &&
+            getsockopt (fd, SOL_SOCKET, SO_ACCEPTCONN, &accepts, &(socklen_t){sizeof accepts}) ==
+                0 &&
+            accepts)
+            return fd;
+    }
+    cr_assert_fail ("the process does not listen at its port");
+    return -1;
+}
+
+/*  A locked socket refuses a filter with EPERM, as recent kernels do for an ordinary user. */
+static void s_forbid_filter (const rig_t *rig)
+{
+    cr_assert_eq (
+        setsockopt (s_listener (rig), SOL_SOCKET, SO_LOCK_FILTER, &(int){1}, sizeof (int)), 0);
+}
+
+static void s_check_shuts_and_opens (bool may_filter)
 {
     rig_t rig;
     s_init (&rig);
+    if (!may_filter)
+        s_forbid_filter (&rig);
     cr_assert_eq (connection_limit_news (rig.limit), 0);
     s_crowd (&rig);
     /* An accepted connection is greeted at once. A refused one retries after a second. */
@@ -101,6 +128,42 @@ Test (connection_limit, it_shuts_before_the_last_descriptor_and_opens_again)
         struct pollfd client = {.fd = rig.clients[i], .events = POLLHUP};
         cr_assert_eq (poll (&client, 1, 0), 0);
     }
+    cr_assert_eq (connection_limit_refusal (rig.limit), 0);
+    s_clear (&rig);
+}
+
+Test (connection_limit, it_shuts_before_the_last_descriptor_and_opens_again)
+{
+    s_check_shuts_and_opens (true);
+}
+
+Test (connection_limit, it_shuts_and_opens_where_a_filter_is_forbidden)
+{
+    s_check_shuts_and_opens (false);
+}
+
+/*  A client that sends with the highest TTL gets in, and inherits the socket's demand for it. So
+ *  does any client whose handshake was under way. */
+Test (connection_limit, a_connection_that_slips_in_does_not_stay_shut)
+{
+    rig_t rig;
+    s_init (&rig);
+    s_forbid_filter (&rig);
+    do
+        rig.clients[rig.count] = dup (0);
+    while (rig.clients[rig.count++] < (int) (COUNT_MAX - LAST));
+    s_crowd (&rig);
+    int client = socket (AF_INET, SOCK_STREAM, 0);
+    rig.clients[rig.count++] = client;
+    cr_assert_eq (setsockopt (client, IPPROTO_IP, IP_TTL, &(int){255}, sizeof (int)), 0);
+    cr_assert_eq (connect (client, (struct sockaddr *) &rig.address, sizeof rig.address), 0);
+    char greeting[64];
+    cr_assert_gt (recv (client, greeting, sizeof greeting, 0), 0);
+    /* libzmq closes the connection when it learns of its end, from a packet with a usual TTL. */
+    cr_assert_eq (setsockopt (client, IPPROTO_IP, IP_TTL, &(int){64}, sizeof (int)), 0);
+    cr_assert_eq (shutdown (client, SHUT_WR), 0);
+    struct pollfd ended = {.fd = client, .events = POLLRDHUP};
+    cr_assert_eq (poll (&ended, 1, 20000), 1, "the socket's end of the connection hears nothing");
     s_clear (&rig);
 }
 

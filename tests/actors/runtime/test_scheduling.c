@@ -1,7 +1,12 @@
 /*  test_scheduling.c - when the threads of a process get SCHED_BATCH, and when they lose it. */
 #include <criterion/criterion.h>
+#include <errno.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <pthread.h>
 #include <sched.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
 
 #include "actors/runtime/scheduling.h"
 
@@ -38,6 +43,31 @@ Test (scheduling, auto_uses_batch_under_load_and_for_a_while_after_it)
     cr_assert_eq (sched_getscheduler (0), SCHED_BATCH);
     scheduling_note (&self, 0, last_us + SCHEDULING_HOLD_US);
     cr_assert_eq (sched_getscheduler (0), SCHED_OTHER);
+}
+
+/*  From now on, the call fails in this process, as under a service's SystemCallFilter. */
+static void s_forbid_changes (void)
+{
+    struct sock_filter steps[] = {
+        BPF_STMT (BPF_LD | BPF_W | BPF_ABS, offsetof (struct seccomp_data, nr)),
+        BPF_JUMP (BPF_JMP | BPF_JEQ | BPF_K, SYS_sched_setscheduler, 0, 1),
+        BPF_STMT (BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EPERM),
+        BPF_STMT (BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+    };
+    const struct sock_fprog program = {sizeof steps / sizeof *steps, steps};
+    cr_assert_eq (prctl (PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), 0);
+    cr_assert_eq (prctl (PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program), 0);
+}
+
+Test (scheduling, a_refusal_by_the_kernel_is_reported_once)
+{
+    scheduling_t self = s_new (SCHED_OTHER, SCHEDULING_AUTO);
+    uint64_t last_us = s_turns (&self, SCHEDULING_QUEUED_COUNT, 2, 10);
+    cr_assert_eq (scheduling_refusal (&self), 0);
+    s_forbid_changes ();
+    scheduling_note (&self, 0, last_us + SCHEDULING_HOLD_US);
+    cr_assert_eq (scheduling_refusal (&self), EPERM);
+    cr_assert_eq (scheduling_refusal (&self), 0);
 }
 
 Test (scheduling, one_fast_client_is_no_load)

@@ -229,7 +229,12 @@ size_t listener_make_room (size_t connections)
     rlim_t wanted = connections + SPARE_FILES;
     if (getrlimit (RLIMIT_NOFILE, &limit) || limit.rlim_cur >= wanted)
         return connections;
-    limit.rlim_cur = MIN (limit.rlim_max, wanted);
-    setrlimit (RLIMIT_NOFILE, &limit);
+    const struct rlimit raised = {MIN (limit.rlim_max, wanted), limit.rlim_max};
+    if (raised.rlim_cur == limit.rlim_cur || setrlimit (RLIMIT_NOFILE, &raised) == 0)
+        limit = raised;
+    else
+        command_say ("the kernel refused to raise the limit of open files (%s), so fewer clients "
+                     "can connect; raise `ulimit -n` before the gateway starts",
+                     strerror (errno));
     return limit.rlim_cur - MIN (SPARE_FILES, limit.rlim_cur / 2);
 }
