@@ -5,6 +5,7 @@ libstore_a_SOURCES += \
 	%D%/backup_check.c %D%/backup_check.h \
 	%D%/bases.c %D%/bases.h \
 	%D%/bdb.c %D%/bdb.h \
+	%D%/bdb_library.c %D%/bdb_library.h \
 	%D%/btrees.c %D%/btrees.h \
 	%D%/cache.c %D%/cache.h \
 	%D%/cache_meter.c %D%/cache_meter.h \

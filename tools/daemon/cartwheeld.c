@@ -31,6 +31,7 @@
 #include "shard_folders.h"
 #include "shard_process.h"
 #include "supervisor.h"
+#include "store/bdb/bdb_library.h"
 #include "store/folder.h"
 #include "store/thread_limit.h"
 #include "tools/cli/interrupt.h"
@@ -350,7 +351,7 @@ static bool s_prepare_sockets (char *why)
     struct rlimit limit;
     if (getrlimit (RLIMIT_NOFILE, &limit) == 0 && limit.rlim_cur < limit.rlim_max) {
         limit.rlim_cur = limit.rlim_max;
-        setrlimit (RLIMIT_NOFILE, &limit);
+        (void) setrlimit (RLIMIT_NOFILE, &limit); /* s_announce logs a refusal */
     }
     zsys_set_max_sockets (LIMIT_SOCKETS_COUNT);
     bool has_room = thread_has_room (ZMQ_THREADS);
@@ -370,6 +371,12 @@ static void s_announce (const node_t *node, const config_t *config)
     for (size_t i = 0; config->addresses.count > 1 && i < config->addresses.count; i++)
         node_log (node, LEVEL_NOTICE, "--all-addresses: listening on %s",
                   config->addresses.items[i].host);
+    struct rlimit files;
+    if (getrlimit (RLIMIT_NOFILE, &files) == 0 && files.rlim_cur < files.rlim_max)
+        node_log (node, LEVEL_WARNING,
+                  "the kernel refused to raise the limit of open files, so it stays at %llu; raise "
+                  "`ulimit -n` before the node starts",
+                  (unsigned long long) files.rlim_cur);
     char cache[LIMIT_SENTENCE_BYTES];
     if (!preflight_cache (config, cache))
         node_log (node, LEVEL_WARNING, "%s", cache);
@@ -536,6 +543,11 @@ int main (int argc, char **argv)
 {
     descriptors_fill ();
     init_process_fork ();
+    char why[LIMIT_SENTENCE_BYTES];
+    if (!bdb_library_fits (why)) {
+        log_print ("cartwheeld: %s\n", why);
+        return EXIT_FAILED;
+    }
     if (shard_link_own () >= 0)
         return s_serve_shard (shard_link_own ());
     arguments_t arguments = {0};
