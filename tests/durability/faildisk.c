@@ -9,6 +9,8 @@
  *  line to the control file, waits until that file is gone, and then succeeds. With "slow"
  *  before the number, it adds that line too, and succeeds after so many milliseconds.
  */
+#undef _FORTIFY_SOURCE /* it defines some of these functions inline */
+
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -148,6 +150,15 @@ ssize_t pread (int descriptor, void *data, size_t size, off_t offset)
                : real (descriptor, data, size, offset);
 }
 ssize_t pread64 (int, void *, size_t, off_t) __attribute__ ((alias ("pread")));
+
+/*  The name of pread under _FORTIFY_SOURCE, which is Ubuntu's default. */
+ssize_t __pread_chk (int descriptor, void *data, size_t size, off_t offset, size_t room);
+ssize_t __pread_chk (int descriptor, void *data, size_t size, off_t offset, size_t room)
+{
+    if (size > room)
+        abort ();
+    return pread (descriptor, data, size, offset);
+}
 
 /*  It fails with `pread` too: a sector that cannot be read is not in the page cache. */
 ssize_t preadv2 (int descriptor, const struct iovec *parts, int count, off_t offset, int flags)

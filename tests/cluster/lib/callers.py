@@ -89,10 +89,14 @@ def _run_c(pieces, seconds):
     functions = [one for one in pieces if re.search(r"^(#include|static) ", one, re.MULTILINE)]
     program = "\n".join([*functions, "int main (void)\n{", *(one for one in pieces if one not in functions), "}\n"])
     libraries = [os.path.join(BUILD, "lib%s.a" % name) for name in ("client", "resolver", "messages")]
+    with open(os.path.join(BUILD, "Makefile"), encoding="utf-8") as makefile:
+        configured = dict(re.findall(r"(?m)^(WARNINGS|MSGPACK_LIBS) = (.*)", makefile.read()))
+    strict = ["-Werror"] if "-Werror" in configured["WARNINGS"].split() else []
     with tempfile.TemporaryDirectory() as folder:
         file = os.path.join(folder, "page")
-        subprocess.run([os.environ.get("CC", "cc"), "-std=c11", "-Wall", "-Wextra", "-Werror", "-I", os.path.join(SOURCE, "client"), "-x", "c", "-", "-x", "none",
-                        *libraries, "-lsodium", "-lmsgpackc", "-lxxhash", "-o", file], input=program, text=True, check=True, timeout=seconds)
+        subprocess.run([os.environ.get("CC", "cc"), "-std=c11", "-Wall", "-Wextra", *strict, "-I", os.path.join(SOURCE, "client"), "-x", "c", "-", "-x", "none",
+                        *libraries, "-lsodium", *configured["MSGPACK_LIBS"].split(), "-lxxhash", "-o", file],
+                       input=program, text=True, check=True, timeout=seconds)
         return _run([file], folder, seconds)
 
 

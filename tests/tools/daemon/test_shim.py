@@ -83,7 +83,8 @@ class Shim(harness.Case):
 
     def test_static_link_is_refused(self):
         # Without any library, `configure` ends right after the check of the shim.
-        configure = os.path.join(os.path.abspath(SOURCE), "configure"), "--quiet", "LDFLAGS=-static", "PKG_CONFIG=false"
+        configure = os.path.join(os.path.abspath(SOURCE), "configure"), "--quiet", "LDFLAGS=-static", "PKG_CONFIG_LIBDIR=" + self.folder, \
+            "PKG_CONFIG_PATH="
         refused = self.run_in(*configure)
         self.assertEqual(refused.returncode, 1)
         self.assertRegex(refused.stdout, "static program.*--disable-syscall-shim")

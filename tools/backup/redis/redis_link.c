@@ -303,6 +303,14 @@ static void s_connect (redis_link_t *self)
         redis_link_fail (self, true, print_format ("cannot be reached: %s", self->trouble));
 }
 
+/*  Makes the handshake demand a certificate for this address or name. */
+static bool s_expect (SSL *tls, const char *host)
+{
+    X509_VERIFY_PARAM *wanted = SSL_get0_param (tls);
+    return X509_VERIFY_PARAM_set1_ip_asc (wanted, host) ||
+           X509_VERIFY_PARAM_set1_host (wanted, host, 0);
+}
+
 static bool s_prepare_tls (redis_link_t *self)
 {
     endpoint_t endpoint = self->options->endpoint;
@@ -316,14 +324,12 @@ static bool s_prepare_tls (redis_link_t *self)
         return false;
     if (self->options->tls_name) { /* OpenSSL's macro takes no constant. */
         char *name = memory_string (self->options->tls_name);
-        bool good = SSL_set_tlsext_host_name (self->tls, name) && SSL_set1_host (self->tls, name);
+        bool good = SSL_set_tlsext_host_name (self->tls, name) && s_expect (self->tls, name);
         free (name);
         return good;
     }
-    if (endpoint.kind != HOST_NAME)
-        return X509_VERIFY_PARAM_set1_ip_asc (SSL_get0_param (self->tls), endpoint.host);
-    return SSL_set_tlsext_host_name (self->tls, endpoint.host) &&
-           SSL_set1_host (self->tls, endpoint.host);
+    return (endpoint.kind != HOST_NAME || SSL_set_tlsext_host_name (self->tls, endpoint.host)) &&
+           s_expect (self->tls, endpoint.host);
 }
 
 static void s_begin_tls (redis_link_t *self)

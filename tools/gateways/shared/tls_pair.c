@@ -89,8 +89,8 @@ static STACK_OF (X509) * s_build_path (STACK_OF (X509) * chain)
     for (int i = 1; i < sk_X509_num (chain); i++) {
         X509 *one = sk_X509_value (chain, i);
         if ((X509_get_extension_flags (one) & EXFLAG_SS) &&
-            X509_cmp_current_time (X509_get0_notBefore (one)) < 0 &&
-            X509_cmp_current_time (X509_get0_notAfter (one)) > 0)
+            ASN1_TIME_cmp_time_t (X509_get0_notBefore (one), time (NULL)) <= 0 &&
+            ASN1_TIME_cmp_time_t (X509_get0_notAfter (one), time (NULL)) > 0)
             X509_STORE_add_cert (roots, one);
     }
     if (X509_STORE_CTX_init (context, roots, sk_X509_value (chain, 0), chain))
