@@ -10,8 +10,6 @@
 #include "region_report.h"
 #include "tools/common/print.h"
 
-#define POLL_MS 20
-
 void broadcast_add (broadcast_t *self, bytes_t name, const char *endpoint, const uint8_t *key)
 {
     callee_t *callee = memory_new (1, sizeof *callee);
@@ -107,7 +105,7 @@ static const contact_t *s_work (callee_t *member, const char *op, uint32_t wait_
     return member->detour.busy ? &member->detour : &member->contact;
 }
 
-void broadcast_run (broadcast_t *self, const char *op, uint32_t wait_ms)
+void broadcast_start (broadcast_t *self, const char *op, uint32_t wait_ms)
 {
     for (size_t i = 0; i < self->count; i++) {
         callee_t *member = self->members[i];
@@ -116,18 +114,26 @@ void broadcast_run (broadcast_t *self, const char *op, uint32_t wait_ms)
         if (!member->skipped && !s_ask_by_detour (self, member, op, wait_ms))
             s_ask (member, op, wait_ms);
     }
-    struct pollfd *items = memory_new (self->count, sizeof *items);
-    for (;;) {
-        nfds_t waiting = 0;
-        for (size_t i = 0; i < self->count; i++) {
-            const contact_t *contact = s_work (self->members[i], op, wait_ms);
-            if (contact->busy)
-                items[waiting++] = contact_poll (contact);
-        }
-        if (waiting == 0)
-            break;
-        poll (items, waiting, POLL_MS);
+}
+
+size_t broadcast_work (broadcast_t *self, const char *op, uint32_t wait_ms, struct pollfd *items)
+{
+    size_t waiting = 0;
+    for (size_t i = 0; i < self->count; i++) {
+        const contact_t *contact = s_work (self->members[i], op, wait_ms);
+        if (contact->busy && items)
+            items[waiting] = contact_poll (contact);
+        waiting += contact->busy;
     }
+    return waiting;
+}
+
+void broadcast_run (broadcast_t *self, const char *op, uint32_t wait_ms)
+{
+    broadcast_start (self, op, wait_ms);
+    struct pollfd *items = memory_new (self->count, sizeof *items);
+    for (size_t waiting; (waiting = broadcast_work (self, op, wait_ms, items)) > 0;)
+        poll (items, waiting, BROADCAST_POLL_MS);
     free (items);
 }
 

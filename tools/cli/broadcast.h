@@ -20,6 +20,7 @@
 #define BROADCAST_BRIEF_MS 1000u  /* for `ping`, `top`, `monitor`, hints, and changes of members */
 #define BROADCAST_REPORT_MS 5000u /* for a report, unless --timeout is shorter */
 #define BROADCAST_DOWN_MS 1000u   /* the max for a member that is reported as unreachable */
+#define BROADCAST_POLL_MS 20      /* the max between two calls of broadcast_work */
 
 typedef struct {
     char *name;
@@ -50,6 +51,11 @@ void broadcast_update (broadcast_t *self, const status_reply_t *view, bool skips
 void broadcast_add (broadcast_t *self, bytes_t name, const char *endpoint, const uint8_t *key);
 /*  Asks the members, and waits for their replies. */
 void broadcast_run (broadcast_t *self, const char *op, uint32_t wait_ms);
+/*  These two do the same for a caller that must not wait, and take the same arguments.
+ *  broadcast_work returns how many requests go on. If `items` is not NULL, it gets their
+ *  descriptors, and needs room for all members. */
+void broadcast_start (broadcast_t *self, const char *op, uint32_t wait_ms);
+size_t broadcast_work (broadcast_t *self, const char *op, uint32_t wait_ms, struct pollfd *items);
 /*  Returns the client of a member that has answered `forbidden`, unless any has served. Else
  *  NULL. */
 const cw_client_t *broadcast_refuser (const broadcast_t *self);

@@ -10,6 +10,8 @@ libtools_a_SOURCES += \
 	%D%/cmd_status.c \
 	%D%/cmd_timeline.c \
 	%D%/cmd_top.c \
+	%D%/event_digest.c %D%/event_digest.h \
+	%D%/event_sentence.c %D%/event_sentence.h \
 	%D%/event_text.c %D%/event_text.h \
 	%D%/follower_note.c %D%/follower_note.h \
 	%D%/gateway_note.c %D%/gateway_note.h \
@@ -24,4 +26,5 @@ libtools_a_SOURCES += \
 	%D%/screen.c %D%/screen.h \
 	%D%/shard_note.c %D%/shard_note.h \
 	%D%/shortage.h \
-	%D%/stream.c %D%/stream.h
+	%D%/stream.c %D%/stream.h \
+	%D%/stream_set.c %D%/stream_set.h

@@ -1,7 +1,8 @@
 /*  cmd_monitor.c - `cartwheel monitor [TOPIC ...]`: prints events until it is interrupted.
  *
  *  Without --monitor and $CARTWHEEL_MONITOR, it asks each node for its stream's endpoint
- *  (stream.h).
+ *  (stream.h). A terminal gets sentences (event_digest.h). A pipe or a file gets one line for each
+ *  event, because scripts read those.
  */
 #include <poll.h>
 #include <stdio.h>
@@ -13,67 +14,58 @@
 #include "tools/cli/broadcast.h"
 #include "tools/cli/command.h"
 #include "tools/cli/connect.h"
+#include "event_digest.h"
 #include "event_text.h"
 #include "tools/cli/interrupt.h"
 #include "messages/memory.h"
 #include "messages/skim.h"
 #include "tools/common/print.h"
-#include "stream.h"
+#include "stream_set.h"
 
-typedef struct {
-    stream_t stream;
-    bool up;
-    bool lost;    /* the stream has ended, and that was reported */
-    bool refused; /* The node has refused it since, and that was reported. */
-    bool denied;  /* It has refused the token. */
-} source_t;
+#define MAX_TOPICS_COUNT 64
 
 typedef struct {
     const options_t *options;
-    source_t *sources;
-    size_t count;
-    char *why; /* why a node did not report its stream, or NULL; owned */
+    stream_set_t streams;
+    const char *topics[MAX_TOPICS_COUNT + 1]; /* that are subscribed to; none: all */
+    event_digest_t *digest;                   /* NULL: each event is printed as it is */
+    char *why;                                /* why a node did not report its stream, or NULL */
 } listener_t;
 
-static int s_add (listener_t *self, const char *endpoint, const uint8_t *key)
+/*  Returns NULL after a message. */
+static source_t *s_add (listener_t *self, const char *endpoint, const uint8_t *key)
 {
-    const options_t *options = self->options;
-    if (options->certificate && !key) {
+    if (self->options->certificate && !key) {
         command_say ("%s has no --server-key; give one --node and one --server-key for each node",
                      endpoint);
-        return -1;
+        return NULL;
     }
-    self->sources = memory_grow (self->sources, self->count, sizeof *self->sources);
-    source_t *source = &self->sources[self->count];
-    *source = (source_t){.up = false};
-    if (endpoint && !stream_begin (&source->stream, endpoint, options->certificate, key)) {
-        source->stream.topics = options->arguments;
-        source->stream.topics_count = options->count;
-        self->count++;
-        return 0;
-    }
-    command_say ("invalid monitor endpoint \"%s\"; give --monitor the address from the node's "
-                 "setting listen/monitor",
-                 endpoint ? endpoint : "");
-    return -1;
+    source_t *source = stream_set_add (&self->streams, endpoint, key);
+    if (!source)
+        command_say ("invalid monitor endpoint \"%s\"; give --monitor the address from the node's "
+                     "setting listen/monitor",
+                     endpoint ? endpoint : "");
+    return source;
 }
 
 /*  Asks the nodes for the endpoints of their streams, and adds those. */
 static int s_add_nodes (listener_t *self, broadcast_t *nodes)
 {
-    int rc = 0;
     broadcast_run (nodes, "status", MIN ((uint32_t) self->options->timeout_ms, BROADCAST_BRIEF_MS));
-    for (size_t i = 0; i < nodes->count && !rc; i++) {
+    for (size_t i = 0; i < nodes->count; i++) {
         const contact_t *node = &nodes->members[i]->contact;
         if (node->status != CW_OK && !self->why)
             self->why = memory_string (cw_error (node->client));
         if (nodes->members[i]->stranger)
             continue;
         char *endpoint = stream_endpoint (node->endpoint, node->answer.status.monitor);
-        rc = s_add (self, endpoint, node->key.public_key);
+        source_t *source = s_add (self, endpoint, node->key.public_key);
         free (endpoint);
+        if (!source)
+            return -1;
+        source->member = memory_string (nodes->members[i]->name);
     }
-    return rc;
+    return 0;
 }
 
 static command_exit_t s_list_members (broadcast_t *nodes)
@@ -102,27 +94,48 @@ static command_exit_t s_list_given (listener_t *self, broadcast_t *nodes)
     int rc = 0;
     for (char *word = strtok_r (list, " ", &state); word && !rc;
          word = strtok_r (NULL, " ", &state)) {
-        const uint8_t *key = connect_server_key (options, self->count + nodes->count);
+        const uint8_t *key = connect_server_key (options, self->streams.count + nodes->count);
         if (derive && (key || !options->certificate))
             broadcast_add (nodes, (bytes_t){0}, word, key);
         else
-            rc = s_add (self, word, key);
+            rc = s_add (self, word, key) ? 0 : -1;
     }
     free (list);
     return rc ? COMMAND_USAGE : COMMAND_DONE;
 }
 
 /*  Whether the topic matches exactly. A subscription also passes topics that only begin with it. */
-static bool s_wanted (const options_t *options, bytes_t topic)
+static bool s_is_among (const char *const *topics, size_t count, bytes_t topic)
 {
-    for (size_t i = 0; i < options->count; i++)
-        if (bytes_equal (topic, bytes_text (options->arguments[i])))
+    for (size_t i = 0; i < count; i++)
+        if (bytes_equal (topic, bytes_text (topics[i])))
             return true;
-    return options->count == 0;
+    return count == 0;
 }
 
-static void s_print (const options_t *options, bytes_t topic, bytes_t body)
+/*  Chooses the form of the output, and the topics that it needs. */
+static void s_choose_form (listener_t *self)
 {
+    const options_t *options = self->options;
+    size_t count = options->count;
+    for (size_t i = 0; i < count; i++)
+        self->topics[i] = options->arguments[i];
+    if (options_given (options, "--readable") ||
+        (isatty (STDOUT_FILENO) && !options->json && !options_given (options, "--short"))) {
+        digest_stats_t stats = {.figures = count > 0 &&
+                                           s_is_among (self->topics, count, bytes_text ("stats")),
+                                .hints = s_is_among (self->topics, count, bytes_text ("handoff"))};
+        self->digest = event_digest_new (stdout, stats);
+        if (count > 0 && stats.hints && !stats.figures)
+            self->topics[count++] = "stats"; /* Only this topic shows that hints wait. */
+    }
+    self->streams.topics = self->topics;
+    self->streams.topics_count = count;
+}
+
+static void s_print (const listener_t *self, bytes_t topic, bytes_t body)
+{
+    const options_t *options = self->options;
     json_t *event = NULL;
     if (!skim_check (body, LIMIT_NESTING_DEPTH, LIMIT_REQUEST_ITEMS))
         event = print_json (body);
@@ -137,7 +150,9 @@ static void s_print (const options_t *options, bytes_t topic, bytes_t body)
     if (options->json)
         print_json_line (event, stdout, 0);
     else {
-        if (options_given (options, "--short"))
+        if (self->digest)
+            event_digest_add (self->digest, event, clock_now_ms ());
+        else if (options_given (options, "--short"))
             event_print_short (event);
         else
             event_print (event);
@@ -147,14 +162,14 @@ static void s_print (const options_t *options, bytes_t topic, bytes_t body)
 }
 
 /*  Prints a bounded number of received events. Returns whether more may be pending. */
-static bool s_take (const options_t *options, stream_t *stream)
+static bool s_take (const listener_t *self, stream_t *stream)
 {
     bytes_t topic, body;
     for (size_t i = 0; i < LIMIT_DRAIN_MESSAGES; i++) {
         if (!stream_receive (stream, &topic, &body))
             return false;
-        if (s_wanted (options, topic))
-            s_print (options, topic, body);
+        if (s_is_among (self->topics, self->streams.topics_count, topic))
+            s_print (self, topic, body);
     }
     return true;
 }
@@ -182,43 +197,51 @@ static void s_look (source_t *source)
 /*  Returns true, and says so, if all nodes refuse the token. */
 static bool s_is_denied (const listener_t *self)
 {
-    for (size_t i = 0; i < self->count; i++)
-        if (!self->sources[i].denied)
+    for (size_t i = 0; i < self->streams.count; i++)
+        if (!self->streams.sources[i].denied)
             return false;
     command_say ("forbidden: this token is unknown, was removed, or may not monitor the cluster; "
                  "use a token made with --monitor");
     return true;
 }
 
-/*  Polls the streams, and the `others` items before them, for `max_ms`; -1: without a limit. */
-static void s_wait (const listener_t *self, struct pollfd *items, size_t others, int max_ms)
+/*  Polls the streams for `max_ms`; -1: without a limit. With a descriptor for `signals`, returns
+ *  true if a signal has come, or the reader of a pipe has gone. */
+static bool s_wait (const listener_t *self, int signals, int max_ms)
 {
-    for (size_t i = 0; i < self->count; i++) {
-        items[others + i] = stream_pollfd (&self->sources[i].stream);
+    enum { SIGNALS, READER, STREAMS };
+    struct pollfd *items = memory_new (STREAMS + self->streams.count, sizeof *items);
+    items[SIGNALS] = (struct pollfd){.fd = signals, .events = POLLIN};
+    items[READER] = (struct pollfd){.fd = signals < 0 ? -1 : STDOUT_FILENO};
+    for (size_t i = 0; i < self->streams.count; i++) {
+        items[STREAMS + i] = stream_pollfd (&self->streams.sources[i].stream);
         /* A read may have met the end of a stream that was up at the last look. */
-        bool up = self->sources[i].up && zmtp_ready (self->sources[i].stream.zmtp);
+        bool up = self->streams.sources[i].up && zmtp_ready (self->streams.sources[i].stream.zmtp);
         if (!up && (max_ms < 0 || max_ms > STREAM_TICK_MS))
             max_ms = STREAM_TICK_MS;
     }
-    poll (items, others + self->count, max_ms);
+    poll (items, STREAMS + self->streams.count, max_ms);
+    bool ends = items[SIGNALS].revents || items[READER].revents;
+    free (items);
+    return ends;
 }
 
 /*  Waits for the first connection, so that a wrong endpoint causes an error. */
-static command_exit_t s_wait_connected (listener_t *self, struct pollfd *items)
+static command_exit_t s_wait_connected (listener_t *self)
 {
     uint64_t until_ms = clock_now_ms () + (uint64_t) self->options->timeout_ms;
     for (uint64_t now_ms = 0; now_ms < until_ms; now_ms = clock_now_ms ()) {
-        for (size_t i = 0; i < self->count; i++) {
-            source_t *source = &self->sources[i];
+        for (size_t i = 0; i < self->streams.count; i++) {
+            source_t *source = &self->streams.sources[i];
             if (stream_open (&source->stream))
                 return COMMAND_DONE;
             source->denied |= zmtp_status (source->stream.zmtp).is_denied;
         }
         if (s_is_denied (self))
             return COMMAND_REFUSED;
-        s_wait (self, items, 0, STREAM_TICK_MS);
+        s_wait (self, -1, STREAM_TICK_MS);
     }
-    const stream_t *first = &self->sources[0].stream;
+    const stream_t *first = &self->streams.sources[0].stream;
     if (zmtp_status (first->zmtp).stage > ZMTP_UNCONNECTED)
         command_say ("no_node: cannot receive events from %s within %d ms: %s", first->endpoint,
                      self->options->timeout_ms, zmtp_status (first->zmtp).failure);
@@ -232,24 +255,36 @@ static command_exit_t s_wait_connected (listener_t *self, struct pollfd *items)
     return COMMAND_REFUSED;
 }
 
-static command_exit_t s_follow (listener_t *self, struct pollfd *items, int signals)
+/*  Does the work that depends on time. Returns the ms until the next such work, or -1. */
+static int s_tick (listener_t *self)
 {
-    enum { SIGNALS, READER, STREAMS };
-    items[SIGNALS] = (struct pollfd){.fd = signals, .events = POLLIN};
-    /* Detects that the reader of a pipe has gone. */
-    items[READER] = (struct pollfd){.fd = STDOUT_FILENO};
-    do {
+    int max_ms = -1;
+    if (options_given (self->options, "--all"))
+        max_ms = stream_set_track (&self->streams, clock_now_ms ());
+    if (self->digest && event_digest_print (self->digest, clock_now_ms ()))
+        max_ms = max_ms < 0 ? STREAM_TICK_MS : MIN (max_ms, STREAM_TICK_MS);
+    return max_ms;
+}
+
+static command_exit_t s_follow (listener_t *self, int signals)
+{
+    bool greets = self->digest != NULL; /* A healthy cluster may have nothing to tell for hours. */
+    for (;;) {
         bool more = false;
-        for (size_t i = 0; i < self->count; i++) {
-            s_look (&self->sources[i]);
-            more |= s_take (self->options, &self->sources[i].stream);
+        for (size_t i = 0; i < self->streams.count; i++) {
+            s_look (&self->streams.sources[i]);
+            more |= s_take (self, &self->streams.sources[i].stream);
         }
         if (s_is_denied (self))
             return COMMAND_REFUSED;
-        items[SIGNALS].revents = items[READER].revents = 0;
-        s_wait (self, items, STREAMS, more ? 0 : -1);
-    } while (!ferror (stdout) && !items[SIGNALS].revents && !items[READER].revents);
-    return COMMAND_DONE;
+        if (greets)
+            command_say ("waiting for events from %zu node%s; press Ctrl-C to stop",
+                         self->streams.count, self->streams.count == 1 ? "" : "s");
+        greets = false;
+        int max_ms = s_tick (self);
+        if (ferror (stdout) || s_wait (self, signals, more ? 0 : max_ms))
+            return COMMAND_DONE;
+    }
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
@@ -257,31 +292,29 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     (void) client;
     if (!event_topics (options))
         return COMMAND_USAGE;
-    listener_t self = {.options = options};
-    broadcast_t nodes = {.options = options};
-    command_exit_t result =
-        options_given (options, "--all") ? s_list_members (&nodes) : s_list_given (&self, &nodes);
-    if (result == COMMAND_DONE && s_add_nodes (&self, &nodes))
+    listener_t self = {.options = options, .streams.nodes.options = options};
+    s_choose_form (&self);
+    broadcast_t *nodes = &self.streams.nodes;
+    bool all = options_given (options, "--all");
+    command_exit_t result = all ? s_list_members (nodes) : s_list_given (&self, nodes);
+    if (result == COMMAND_DONE && s_add_nodes (&self, nodes))
         result = COMMAND_USAGE;
-    broadcast_clear (&nodes);
-    if (result == COMMAND_DONE && !self.sources) {
+    if (!all)
+        broadcast_clear (nodes);
+    if (result == COMMAND_DONE && self.streams.count == 0) {
         command_say ("no endpoint was given; give --monitor the address from the node's setting "
                      "listen/monitor");
         result = COMMAND_USAGE;
     }
+    if (result == COMMAND_DONE)
+        result = s_wait_connected (&self);
     if (result == COMMAND_DONE) {
-        struct pollfd *items = memory_new (self.count + 2, sizeof *items);
-        result = s_wait_connected (&self, items);
-        if (result == COMMAND_DONE) {
-            int signals = interrupt_open (0);
-            result = s_follow (&self, items, signals);
-            close (signals);
-        }
-        free (items);
+        int signals = interrupt_open (0);
+        result = s_follow (&self, signals);
+        close (signals);
     }
-    for (size_t i = 0; i < self.count; i++)
-        stream_end (&self.sources[i].stream);
-    free (self.sources);
+    event_digest_destroy (&self.digest);
+    stream_set_clear (&self.streams);
     free (self.why);
     return result;
 }
@@ -290,13 +323,17 @@ static const char *s_check (const options_t *options)
 {
     if (options_given (options, "--short") && options->json)
         return "--short and --json cannot be used together";
+    if (options_given (options, "--readable") &&
+        (options_given (options, "--short") || options->json))
+        return "--readable cannot be used together with --short or --json";
     if (options_given (options, "--all") && options_given (options, "--monitor"))
         return "--all and --monitor cannot be used together";
     return NULL;
 }
 
 static const option_t s_options[] = {
-    {"--all", .help = "follow all members, not only each --node"},
+    {"--all", .help = "follow all members, including those that join later"},
+    {"--readable", .help = "print sentences, as at a terminal, also to a pipe or a file"},
     {"--short", .help = "print short lines, without the date and most labels"},
     {"--monitor", "ENDPOINT",
      .help = "endpoint at which a node publishes its events (default: $CARTWHEEL_MONITOR, or the "
@@ -309,14 +346,16 @@ const command_t command_monitor = {
     .name = "monitor",
     .synopsis = "[TOPIC ...]",
     .summary = "Print events as they happen",
-    .help = "The topics are stats, member, peer, transfer, handoff, repair, store and log. By "
-            "default all are shown. With --json, each line is one JSON object. Press Ctrl-C to "
-            "stop.",
+    .help = "The topics are stats, member, peer, transfer, handoff, repair, store and log. Press "
+            "Ctrl-C to stop.\n\n"
+            "At a terminal, events are printed as short sentences, and bursts are summed up. "
+            "Statistics appear only if you name the topic stats. A pipe or a file gets one line "
+            "for each event, by default of all topics. With --json, each line is one JSON object.",
     .example = "  cartwheel monitor --all member log\n",
     .options = s_options,
     .completions = "stats member peer transfer handoff repair store log",
     .completes_all = true,
-    .max_arguments = 64,
+    .max_arguments = MAX_TOPICS_COUNT,
     .json = true,
     .offline = true,
     .check = s_check,

@@ -112,27 +112,13 @@ static int s_by_time (const void *left, const void *right)
 
 /* ---- text output, without repetitions ---- */
 
-static const char *s_field (json_t *event, const char *name)
-{
-    const char *text = json_string_value (json_object_get (event, name));
-    return text ? text : "";
-}
-
 /*  The log line that accompanies the event, after the node's name, or NULL. The caller frees it. */
 static char *s_said (json_t *event)
 {
-    const char *topic = s_field (event, "topic"), *node = s_field (event, "node");
-    const char *state = s_field (event, "state");
-    if (!strcmp (topic, "member"))
-        return print_format ("%s %s %s %s", node, s_field (event, "member"),
-                             strcmp (state, "left") ? "is" : "has", state);
-    if (!strcmp (topic, "peer"))
-        return print_format (
-            "%s %s %s", node, s_field (event, "peer"),
-            json_is_true (json_object_get (event, "reachable")) ? "answers" : "does not answer");
-    if (!strcmp (topic, "store"))
-        return print_format ("%s %s", node, s_field (event, "message"));
-    return NULL;
+    char *words = event_log_words (event);
+    char *said = words ? print_format ("%s %s", event_field (event, "node"), words) : NULL;
+    free (words);
+    return said;
 }
 
 /*  Drops log lines that repeat an event of another topic. */
@@ -147,9 +133,10 @@ static void s_drop_repeated (timeline_t *self)
     }
     for (size_t i = 0; i < self->count; i++) {
         json_t *event = self->entries[i].event;
-        char *words = print_format ("%s %s", s_field (event, "node"), s_field (event, "message"));
+        char *words =
+            print_format ("%s %s", event_field (event, "node"), event_field (event, "message"));
         self->entries[i].hidden =
-            !strcmp (s_field (event, "topic"), "log") && json_object_get (said, words);
+            !strcmp (event_field (event, "topic"), "log") && json_object_get (said, words);
         free (words);
     }
     json_decref (said);
@@ -163,10 +150,11 @@ static void s_fold_transfers (timeline_t *self)
     for (size_t i = 0; i < self->count; i++) {
         entry_t *entry = &self->entries[i];
         json_t *event = entry->event;
-        if (strcmp (s_field (event, "topic"), "transfer") != 0)
+        if (strcmp (event_field (event, "topic"), "transfer") != 0)
             continue;
-        char *way = print_format ("%s %s %s %s", s_field (event, "node"), s_field (event, "phase"),
-                                  s_field (event, "from"), s_field (event, "to"));
+        char *way =
+            print_format ("%s %s %s %s", event_field (event, "node"), event_field (event, "phase"),
+                          event_field (event, "from"), event_field (event, "to"));
         char *slot = print_format ("%" JSON_INTEGER_FORMAT " %" JSON_INTEGER_FORMAT,
                                    json_integer_value (json_object_get (event, "partition")),
                                    json_integer_value (json_object_get (event, "slot")));

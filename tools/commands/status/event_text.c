@@ -8,6 +8,8 @@
 #include <time.h>
 
 #include "tools/cli/command.h"
+#include "messages/memory.h"
+#include "tools/common/print.h"
 #include "tools/common/timestamp.h"
 
 static bool s_is_topic (const char *word)
@@ -56,16 +58,47 @@ static void s_print_fields (json_t *event)
     }
 }
 
-static const char *s_text (json_t *event, const char *name)
+const char *event_field (json_t *event, const char *name)
 {
     const char *text = json_string_value (json_object_get (event, name));
     return text ? text : "?";
 }
 
+uint64_t event_number (json_t *event, const char *name)
+{
+    json_int_t number = json_integer_value (json_object_get (event, name));
+    return number > 0 ? (uint64_t) number : 0;
+}
+
+char *event_clock (uint64_t time_ms)
+{
+    time_t seconds = (time_t) (time_ms / 1000);
+    struct tm parts;
+    char clock[16] = "?";
+    if (localtime_r (&seconds, &parts))
+        strftime (clock, sizeof clock, "%H:%M:%S", &parts);
+    return memory_string (clock);
+}
+
+char *event_log_words (json_t *event)
+{
+    const char *topic = event_field (event, "topic"), *state = event_field (event, "state");
+    if (!strcmp (topic, "member"))
+        return print_format ("%s %s %s", event_field (event, "member"),
+                             strcmp (state, "left") ? "is" : "has", state);
+    if (!strcmp (topic, "peer"))
+        return print_format (
+            "%s %s", event_field (event, "peer"),
+            json_is_true (json_object_get (event, "reachable")) ? "answers" : "does not answer");
+    if (!strcmp (topic, "store"))
+        return memory_string (event_field (event, "message"));
+    return NULL;
+}
+
 void event_print (json_t *event)
 {
     char *time = timestamp_print ((uint64_t) json_integer_value (json_object_get (event, "time")));
-    printf ("%s %s %s", time, s_text (event, "node"), s_text (event, "topic"));
+    printf ("%s %s %s", time, event_field (event, "node"), event_field (event, "topic"));
     free (time);
     s_print_fields (event);
     putchar ('\n');
@@ -74,14 +107,11 @@ void event_print (json_t *event)
 void event_print_short (json_t *event)
 {
     static const char *const figures[] = {"gets", "puts", "deletes", "get_p99", "put_p99", NULL};
-    time_t seconds = (time_t) (json_integer_value (json_object_get (event, "time")) / 1000);
-    struct tm parts;
-    char clock[16] = "?";
-    if (localtime_r (&seconds, &parts))
-        strftime (clock, sizeof clock, "%H:%M:%S", &parts);
-    const char *topic = s_text (event, "topic"), *name;
+    char *clock = event_clock (event_number (event, "time"));
+    const char *topic = event_field (event, "topic"), *name;
     bool stats = !strcmp (topic, "stats");
-    printf ("%s %s %s", clock, s_text (event, "node"), topic);
+    printf ("%s %s %s", clock, event_field (event, "node"), topic);
+    free (clock);
     json_t *value;
     for (size_t i = 0; stats && figures[i]; i++)
         if ((value = json_object_get (event, figures[i])) != NULL)

@@ -10,6 +10,15 @@
 /*  Whether all arguments are topics. If not, prints the unknown one. */
 bool event_topics (const options_t *options);
 
+/*  Returns a text field of an event, or "?" if there is none. */
+const char *event_field (json_t *event, const char *name);
+/*  Returns a whole number of an event, or 0 if there is none. `event` may be NULL. */
+uint64_t event_number (json_t *event, const char *name);
+/*  Returns the local time of day, such as "12:00:04". The caller frees it. */
+char *event_clock (uint64_t time_ms);
+/*  Returns the message that a node logs along with this event, or NULL. The caller frees it. */
+char *event_log_words (json_t *event);
+
 /*  Prints an event on standard output: time, node, `topic`, then its fields as name=value. */
 void event_print (json_t *event);
 

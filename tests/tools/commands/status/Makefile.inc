@@ -3,6 +3,7 @@
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
 	%D%/test_catch_up.c \
+	%D%/test_event_digest.c \
 	%D%/test_event_text.c \
 	%D%/test_follower_note.c \
 	%D%/test_gateway_note.c \

@@ -1,0 +1,191 @@
+/*  event_sentence.c - see event_sentence.h. */
+#include "event_sentence.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "event_text.h"
+#include "messages/memory.h"
+#include "tools/common/print.h"
+
+#define NAMED_NODES_COUNT 3u /* More nodes are only counted. */
+
+/*  Takes both strings, and returns them as one. */
+static char *s_append (char *text, char *more)
+{
+    char *both = print_format ("%s%s", text, more);
+    free (text);
+    free (more);
+    return both;
+}
+
+static char *s_member (json_t *event)
+{
+    static const char *const phrases[][2] = {
+        {"joining", "is joining the cluster"},       {"up", "is a member of the cluster"},
+        {"leaving", "is leaving the cluster"},       {"left", "has left the cluster"},
+        {"removed", "was removed from the cluster"},
+    };
+    const char *member = event_field (event, "member"), *state = event_field (event, "state");
+    for (size_t i = 0; i < sizeof phrases / sizeof *phrases; i++)
+        if (!strcmp (state, phrases[i][0]))
+            return print_format ("%s %s", member, phrases[i][1]);
+    return print_format ("%s is %s", member, state);
+}
+
+/*  A newer node may publish a topic that this program does not know. */
+static char *s_unknown (json_t *event)
+{
+    json_t *fields = json_copy (event);
+    json_object_del (fields, "node");
+    json_object_del (fields, "time");
+    json_object_del (fields, "topic");
+    char *text = json_dumps (fields, JSON_COMPACT);
+    char *sentence = print_format ("%s %s", event_field (event, "topic"), text ? text : "?");
+    free (text);
+    json_decref (fields);
+    return sentence;
+}
+
+char *event_sentence (json_t *event, bool was_down)
+{
+    const char *topic = event_field (event, "topic"), *level = event_field (event, "level");
+    const char *message = event_field (event, "message");
+    if (!strcmp (topic, "member"))
+        return s_member (event);
+    if (!strcmp (topic, "peer")) {
+        bool reachable = json_is_true (json_object_get (event, "reachable"));
+        const char *good = was_down ? "back" : "reachable";
+        return print_format ("%s is %s", event_field (event, "peer"), reachable ? good : "down");
+    }
+    if (!strcmp (topic, "transfer"))
+        return print_format ("the transfer of slots to %s has begun", event_field (event, "to"));
+    if (!strcmp (topic, "store"))
+        return print_format ("%s: %s", event_field (event, "event"), message);
+    if (strcmp (topic, "log") != 0)
+        return s_unknown (event);
+    return strcmp (level, "notice") ? print_format ("%s: %s", level, message)
+                                    : memory_string (message);
+}
+
+/* ---- figures ---- */
+
+static uint64_t s_writes (json_t *stats)
+{
+    return event_number (stats, "puts") + event_number (stats, "deletes") +
+           event_number (stats, "adds");
+}
+
+static uint64_t s_errors (json_t *stats)
+{
+    json_t *errors = json_object_get (stats, "errors"), *value;
+    const char *status;
+    uint64_t sum = 0;
+    json_object_foreach (errors, status, value)
+    {
+        sum += event_number (errors, status);
+    }
+    return sum;
+}
+
+/*  An interval without requests has no latency. */
+static char *s_latency (json_t *stats, const char *name)
+{
+    uint64_t latency_us = event_number (stats, name);
+    return latency_us
+               ? print_format ("%.*f ms", latency_us < 1000 ? 2 : 1, (double) latency_us / 1e3)
+               : memory_string ("-");
+}
+
+/*  Empty without an earlier event, and after a restart, which sets the counters to 0. */
+static char *s_rates (json_t *event, json_t *before)
+{
+    uint64_t time_ms = event_number (event, "time"), before_ms = event_number (before, "time");
+    uint64_t reads = event_number (event, "gets"), reads_before = event_number (before, "gets");
+    if (!before || time_ms <= before_ms || reads < reads_before ||
+        s_writes (event) < s_writes (before))
+        return memory_string ("");
+    double seconds = (double) (time_ms - before_ms) / 1e3;
+    char *text =
+        print_format ("%.0f reads/s, %.0f writes/s, ", (double) (reads - reads_before) / seconds,
+                      (double) (s_writes (event) - s_writes (before)) / seconds);
+    if (s_errors (event) <= s_errors (before))
+        return text;
+    text = s_append (text, print_count (s_errors (event) - s_errors (before), "error"));
+    return s_append (text, memory_string (", "));
+}
+
+char *event_sentence_stats (json_t *event, json_t *before)
+{
+    char *get = s_latency (event, "get_p999"), *put = s_latency (event, "put_p999");
+    char *keys = print_count (event_number (event, "keys"), "key");
+    char *hints = print_count (event_number (event, "hints"), "hint");
+    char *text = s_append (s_rates (event, before),
+                           print_format ("p99.9 get %s, put %s, %s, %s", get, put, keys, hints));
+    free (get);
+    free (put);
+    free (keys);
+    free (hints);
+    return text;
+}
+
+/* ---- sums ---- */
+
+char *event_sentence_waiting (uint64_t hints)
+{
+    return s_append (print_count (hints, "hint"),
+                     print_format (" %s waiting for delivery", hints == 1 ? "is" : "are"));
+}
+
+char *event_sentence_delivered (json_t *event, uint64_t hints, uint64_t left)
+{
+    char *text = s_append (print_count (hints, "hint"),
+                           print_format (" delivered to %s", event_field (event, "peer")));
+    return left ? s_append (text, print_format (", %ju still waiting", (uintmax_t) left)) : text;
+}
+
+char *event_sentence_repaired (json_t *event, uint64_t keys)
+{
+    bool by_read = !strcmp (event_field (event, "kind"), "read");
+    return s_append (print_count (keys, "key"),
+                     print_format (" repaired with %s by %s", event_field (event, "peer"),
+                                   by_read ? "read repair" : "anti-entropy"));
+}
+
+char *event_sentence_transferred (json_t *event, json_t *sources, slot_counts_t slots, bool ends)
+{
+    char *text = s_append (print_count (slots.finished, "slot"),
+                           print_format (" transferred to %s", event_field (event, "to")));
+    if (json_object_size (sources) > 0)
+        text = s_append (s_append (text, memory_string (" from ")), event_sentence_nodes (sources));
+    if (!ends)
+        text = s_append (text, memory_string (" so far"));
+    if (slots.aborted)
+        text = s_append (text, print_format (", %ju aborted", (uintmax_t) slots.aborted));
+    if (slots.unfinished)
+        text = s_append (text, print_format (", %ju not finished", (uintmax_t) slots.unfinished));
+    return text;
+}
+
+static int s_by_name (const void *left, const void *right)
+{
+    return strcmp (*(const char *const *) left, *(const char *const *) right);
+}
+
+char *event_sentence_nodes (json_t *nodes)
+{
+    if (json_object_size (nodes) > NAMED_NODES_COUNT)
+        return print_count (json_object_size (nodes), "node");
+    const char *names[NAMED_NODES_COUNT], *name;
+    size_t count = 0;
+    json_t *value;
+    json_object_foreach (nodes, name, value)
+    {
+        names[count++] = name;
+    }
+    qsort (names, count, sizeof *names, s_by_name);
+    char *text = memory_string ("");
+    for (size_t i = 0; i < count; i++)
+        text = s_append (text, print_format ("%s%s", i ? ", " : "", names[i]));
+    return text;
+}
