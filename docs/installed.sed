@@ -1,6 +1,6 @@
 #   installed.sed - a guide as it is installed: with the examples where they are then, without the chapter on building, and with no
 #   link to what stays in the sources.
-/^## Build it$/,/^## One node$/{/^## One node$/!d;}
+/^## Build it$/,/^## Start a cluster from config files$/{/^## Start a cluster from config files$/!d;}
 /^<!-- Do not edit/,+1d
 # Make each link relative to docs/, and drop the folders of the installed guides.
 s/\]\(\.\.\/(\.\.|man|redis|develop|operate|reference|internals|getting-started|install|benchmarks|comparison|README)/](\1/g

@@ -33,7 +33,8 @@ class FirstHour(test_guides.Reader):
         return super().moved(text)
 
     def test_getting_started(self):
-        self.follow(os.path.join(self.clone, "docs/getting-started.md"), "kill $(jobs -p) 2>/dev/null || true", seconds=SECONDS)
+        self.follow(os.path.join(self.clone, "docs/getting-started.md"),
+                    "kill $(jobs -p) 2>/dev/null || true; [ ! -d ~/trial ] || cartwheel-cluster stop ~/trial/cluster", seconds=SECONDS)
 
 
 if __name__ == "__main__":
