@@ -271,6 +271,15 @@ static config_t *s_load (const arguments_t *arguments)
     return config;
 }
 
+static recovery_t s_recovery (const arguments_t *arguments)
+{
+    if (arguments->export_file)
+        return RECOVERY_EXPORT;
+    if (arguments->salvage)
+        return RECOVERY_SALVAGE;
+    return arguments->lose_data ? RECOVERY_LOSE_DATA : RECOVERY_NONE;
+}
+
 /*  Puts the configuration together. -1: go on; else the exit status, perhaps with a sentence in
  *  `why`. The caller destroys `config` in both cases. */
 static int s_configure (arguments_t *arguments, int signals, config_t **config, char *why)
@@ -280,7 +289,8 @@ static int s_configure (arguments_t *arguments, int signals, config_t **config, 
     bool hosts = arguments->listen || arguments->join.count > 0;
     if (arguments->file)
         config_draft_open (draft, arguments->file, NULL);
-    else if (default_config_open (draft, hosts, why) != 0)
+    else if (default_config_open (draft, hosts, why) != 0 ||
+             default_config_misses_service (draft, s_recovery (arguments), why))
         return EXIT_USAGE;
     if (arguments->listen && listen_option_apply (draft, arguments->listen, why) != 0)
         return EXIT_FAILED;

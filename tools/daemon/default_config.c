@@ -20,6 +20,9 @@
 /*  In a subfolder, because a node moves the files of its data folder aside when it renews them. */
 #define FILE_IN_DATA "/config/node.cfg"
 #define PATH_BYTES (2 * LIMIT_PATH_BYTES)
+/*  Those of config/cartwheel.service.in, as the package installs it. */
+#define SERVICE_DATA "/var/lib/cartwheel/node"
+#define SERVICE_OPTIONS "/etc/cartwheel/node.env"
 
 /*  Uses the names and ports of config/node.cfg, so that a copy of that file opens the same data. */
 static const char s_text[] =
@@ -93,6 +96,24 @@ int default_config_open (config_draft_t *draft, bool hosts, char *why)
     config_draft_open (draft, file, s_text);
     draft->temporary = data != NULL;
     return 0;
+}
+
+bool default_config_misses_service (const config_draft_t *draft, recovery_t option, char *why)
+{
+    static const char *const steps[] = {
+        [RECOVERY_EXPORT] = "stop it, and add `--set node/data=" SERVICE_DATA "` to this command",
+        [RECOVERY_SALVAGE] = "stop it, and run `setpriv --reuid=cartwheel --regid=cartwheel "
+                             "--init-groups cartwheeld --salvage --set node/data=" SERVICE_DATA "`",
+        [RECOVERY_LOSE_DATA] = "add --lose-data to OPTIONS in " SERVICE_OPTIONS ", run `systemctl "
+                               "restart cartwheel`, and take the option out again"};
+    if (option == RECOVERY_NONE || !draft->fresh || config_draft_given (draft, "node/data", NULL) ||
+        (access (SERVICE_DATA, F_OK) != 0 && access (SERVICE_OPTIONS, F_OK) != 0))
+        return false;
+    snprintf (why, LIMIT_SENTENCE_BYTES,
+              "this user has no node, so nothing was done. For the node of this machine's service, "
+              "%s. For another node, add --config FILE or --set node/data=FOLDER",
+              steps[option]);
+    return true;
 }
 
 bool default_config_in_use (const config_t *config, char *why)
