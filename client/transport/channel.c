@@ -55,7 +55,8 @@ struct channel {
     uint64_t until_ms; /* deadline of the current attempt, or of the wait for a fresh lookup */
     uint64_t pause_ms;
     uint64_t try_ms;
-    size_t next; /* the address to try, modulo `addresses` */
+    size_t next;     /* the address to try, modulo `addresses` */
+    size_t refusals; /* attempts in a row at which nothing has listened */
     channel_status_t status;
     uint8_t *in; /* received bytes: in[begin .. end) */
     size_t capacity, begin, end;
@@ -211,7 +212,10 @@ static void s_next_address (channel_t *self, int error)
     bool unusable = error == EAFNOSUPPORT || error == EADDRNOTAVAIL || error == ENETUNREACH;
     channel_close (self, unusable && self->next % self->addresses != 0 ? self->status.failure
                                                                        : s_explain (error));
-    self->status.is_refused = error == ECONNREFUSED && self->addresses == 1;
+    bool is_vacant = error == ECONNREFUSED ||
+                     (self->addresses > 1 && (error == EAFNOSUPPORT || error == EADDRNOTAVAIL));
+    self->refusals = is_vacant ? self->refusals + 1 : 0;
+    self->status.is_refused = self->refusals >= self->addresses;
     if (++self->next % self->addresses != 0) {
         self->next_attempt_ms = 0;
         return;
@@ -248,6 +252,7 @@ static void s_established (channel_t *self)
     }
     const struct timeval timeout = {.tv_usec = RECEIVE_MS * 1000L};
     self->connecting = false;
+    self->refusals = 0;
     self->status.failure = "";
     self->blocks = setsockopt (self->fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout) == 0 &&
                    fcntl (self->fd, F_SETFL, 0) == 0;

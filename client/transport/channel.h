@@ -18,8 +18,8 @@ typedef struct channel channel_t;
 
 typedef struct {
     const char *failure; /* of the last connection; empty while the channel is connected */
-    bool is_refused; /* The host has one address, and nothing has listened at the last attempt. */
-    bool has_name;   /* The host is a name. That is known once its first lookup has begun. */
+    bool is_refused;     /* Nothing has listened at the last attempt, at any address of the host. */
+    bool has_name;       /* The host is a name. That is known once its first lookup has begun. */
 } channel_status_t;
 
 /*  Returns NULL with EINVAL unless the endpoint is tcp://HOST:PORT. Connects on first use. */

@@ -9,6 +9,7 @@
 #include "client/transport/link.h"
 #include "client/transport/zmtp.h"
 #include "messages/limits.h"
+#include "tests/fake_names.h"
 
 #define PATIENCE_MS 20000u
 
@@ -240,6 +241,26 @@ Test (zmtp, a_connection_that_broke_is_made_anew_and_has_another_number)
     s_greet (&self);
     cr_expect_neq (zmtp_connection_id (self.zmtp), first);
     s_close (&self);
+}
+
+Test (zmtp, a_host_refuses_if_nothing_listens_at_any_of_its_addresses, .timeout = 60)
+{
+    char endpoint[64];
+    struct sockaddr_in address = {.sin_family = AF_INET,
+                                  .sin_addr.s_addr = htonl (INADDR_LOOPBACK)};
+    socklen_t size = sizeof address;
+    int holder = socket (AF_INET, SOCK_STREAM, 0); /* It keeps the port, and does not listen. */
+    cr_assert_eq (bind (holder, (struct sockaddr *) &address, size), 0);
+    getsockname (holder, (struct sockaddr *) &address, &size);
+    snprintf (endpoint, sizeof endpoint, "tcp://node.toys:%u", ntohs (address.sin_port));
+    fake_names_set ("127.0.0.1 127.0.0.2");
+    zmtp_t *zmtp = zmtp_new (endpoint, NULL, NULL);
+    while (!zmtp_status (zmtp).is_refused) {
+        cr_assert_not (zmtp_ready (zmtp));
+        channel_wait (zmtp_channel (zmtp), 10);
+    }
+    zmtp_destroy (&zmtp);
+    close (holder);
 }
 
 Test (zmtp, a_subscriber_asks_for_topics_and_takes_messages_that_have_one)
