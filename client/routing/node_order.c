@@ -53,6 +53,24 @@ bool node_order_is_unused_spare (const cw_client_t *client, size_t node)
            link_connection_id (&client->links[node]) == 0;
 }
 
+node_reach_t node_order_reach (const cw_client_t *client)
+{
+    node_reach_t reach = NODES_ALL_REFUSE;
+    for (size_t i = 0; i < client->count; i++) {
+        const link_t *link = &client->links[i];
+        bool is_given = i < client->given && !node_order_is_unused_spare (client, i);
+        if ((!is_given && link_connection_id (link) == 0) || link->health.foreign)
+            continue;
+        zmtp_status_t status = link_status (link);
+        if (status.is_refused || status.stage == ZMTP_REFUSED)
+            continue;
+        if (!node_health_is_unresponsive (&link->health))
+            return NODES_ONE_RESPONDS;
+        reach = NODES_ALL_SILENT;
+    }
+    return reach;
+}
+
 uint64_t node_order_bit (node_choice_t choice, size_t link)
 {
     size_t node = link < choice.link_count ? link % choice.node_count

@@ -51,4 +51,12 @@ void node_order_served (cw_client_t *client, size_t node, bytes_t region);
 void node_order_timed (cw_client_t *client, size_t node, unsigned class, uint32_t took_ms,
                        uint64_t now_ms);
 
+typedef enum {
+    NODES_ALL_REFUSE,   /* Each node refuses the connection, or is of another cluster. */
+    NODES_ALL_SILENT,   /* Each node that does not refuse is unresponsive. */
+    NODES_ONE_RESPONDS, /* or has not been found unresponsive yet */
+} node_reach_t;
+/*  Judges the given nodes, and the other nodes to which the client has a connection. */
+node_reach_t node_order_reach (const cw_client_t *client);
+
 #endif

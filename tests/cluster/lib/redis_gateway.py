@@ -18,13 +18,15 @@ LOOSE = ("--relaxed", "*", "--allow-flush")
 class RedisGateway:
     """Runs until the end of the test, and must then stop cleanly. It may have merged commands only with `merges`.
     Only with `follows` may it have changed its cluster, as after the restart of a node without a disk.
-    Only with `fills` may it have reached its limit of connections or of memory."""
+    Only with `fills` may it have reached its limit of connections or of memory.
+    With `timeout_ms=None` it has no --timeout, so its commands wait while no node answers."""
 
-    def __init__(self, case, nodes, *options, merges=False, follows=False, fills=False, **process):
+    def __init__(self, case, nodes, *options, merges=False, follows=False, fills=False, timeout_ms=30000, **process):
         self.case, self.merges, self.follows, self.fills = case, merges, follows, fills
         self.address = harness.host_port(harness.free_endpoints(1)[0])
         named = [word for node in nodes for word in ("--node", node.client_endpoint)]
-        self.launch = lambda: start("redis", "--listen", "%s:%d" % self.address, "--timeout", "30000", *named, *options, **process)
+        timeout = ("--timeout", str(timeout_ms)) if timeout_ms else ()
+        self.launch = lambda: start("redis", "--listen", "%s:%d" % self.address, *timeout, *named, *options, **process)
         self.process = self.launch()
         case.addCleanup(self.stop)
         self.greeting = self.process.stderr.readline().decode()

@@ -7,7 +7,7 @@
 #include "tools/gateways/redis/jobs/refusal.h"
 #include "rename_plan.h"
 #include "tools/gateways/redis/batches/job_queue.h"
-#include "tools/gateways/redis/batches/batcher.h"
+#include "tools/gateways/redis/batches/lanes.h"
 
 #define KEYS_COUNT 2u
 
@@ -20,7 +20,7 @@ typedef struct {
 typedef struct {
     rename_plan_t plan;
     bool decided;
-    uint64_t until_ms;
+    uint64_t began_ms; /* of its tries, which end after the time-out */
     side_t source, target;
     job_t *child;     /* of the present step; NULL: none has begun */
     unsigned changes; /* how often other writers have made it repeat a step */
@@ -252,7 +252,7 @@ static void s_start_turn (job_t *job, renaming_t *self)
     batcher_start_job (self->child);
 }
 
-static void s_end_turn (job_t *job, renaming_t *self)
+static void s_end_turn (renaming_t *self)
 {
     bool fails = self->child->outcome != OUTCOME_GOOD;
     s_drop_child (&self->child);
@@ -260,7 +260,7 @@ static void s_end_turn (job_t *job, renaming_t *self)
     if (fails)
         rename_plan_advance (&self->plan, RENAME_FAILED, true);
     else if (self->changes == 1) /* The wait for the turns does not count against the tries. */
-        self->until_ms = clock_now_ms () + (uint64_t) job->caller->service->options->timeout_ms;
+        self->began_ms = clock_now_ms ();
 }
 
 static void s_start_step (job_t *job, renaming_t *self)
@@ -290,7 +290,13 @@ static rename_outcome_t s_judge_step (const renaming_t *self)
     return self->plan.step == RENAME_READ_SOURCE ? RENAME_DONE : RENAME_CHANGED;
 }
 
-static void s_end_step (renaming_t *self)
+static bool s_is_late (const renaming_t *self, const service_t *service)
+{
+    return clock_now_ms () >= lanes_after_silence_ms (service->batcher, self->began_ms) +
+                                  (uint64_t) service->options->timeout_ms;
+}
+
+static void s_end_step (renaming_t *self, const service_t *service)
 {
     side_t *side = s_side (self);
     rename_outcome_t outcome = s_judge_step (self);
@@ -309,7 +315,7 @@ static void s_end_step (renaming_t *self)
         s_drop_child (&side->reader);
         side->reader = self->child;
     }
-    rename_plan_advance (&self->plan, outcome, clock_now_ms () >= self->until_ms);
+    rename_plan_advance (&self->plan, outcome, s_is_late (self, service));
     if (outcome == RENAME_CHANGED && self->plan.step <= RENAME_READ_SOURCE) {
         self->changes++;
         self->turns = KEYS_COUNT;
@@ -318,10 +324,9 @@ static void s_end_step (renaming_t *self)
 
 static void s_begin (job_t *job)
 {
-    const options_t *options = job->caller->service->options;
     renaming_t *self = job->verb_state = memory_new (1, sizeof *self);
     self->decided = !refusal_is_relaxed (&job->caller->service->patterns, &job->action);
-    self->until_ms = clock_now_ms () + (uint64_t) options->timeout_ms;
+    self->began_ms = clock_now_ms ();
     self->source.name = bytes_lend (job->action.words[1]);
     self->target.name = bytes_lend (job->action.words[2]);
     self->plan.step = self->decided ? RENAME_READ_TARGET : RENAME_READ_SOURCE;
@@ -368,9 +373,9 @@ bool renaming_advance (job_t *job)
     if (job->outcome != OUTCOME_GOOD && !(self->decided && self->child))
         self->plan = (rename_plan_t){.step = RENAME_END, .outcome = RENAME_FAILED};
     else if (self->turns > 0)
-        s_end_turn (job, self);
+        s_end_turn (self);
     else if (self->child)
-        s_end_step (self);
+        s_end_step (self, job->caller->service);
     if (self->plan.step == RENAME_END) {
         s_conclude (job, self);
         return true;

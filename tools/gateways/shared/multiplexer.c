@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "client/routing/directory.h"
+#include "client/routing/node_order.h"
 #include "client/routing/owners.h"
 #include "core/hash.h"
 #include "messages/memory.h"
@@ -212,6 +213,17 @@ void multiplexer_move (multiplexer_t *self, const login_t *login)
     for (size_t size = 0; size < SIZES; size++)
         if (paths[size].client)
             owners_leave_usual (paths[size].client, clock_now_ms ());
+}
+
+bool multiplexer_is_silent (const multiplexer_t *self)
+{
+    node_reach_t best = NODES_ALL_REFUSE;
+    for (size_t i = 0; i < self->count && best != NODES_ONE_RESPONDS; i++)
+        if (self->paths[i].client) {
+            node_reach_t reach = node_order_reach (self->paths[i].client);
+            best = MAX (best, reach);
+        }
+    return best == NODES_ALL_SILENT;
 }
 
 /*  A dispatcher keeps asking for the members, and the nodes would count that as a token's use. */

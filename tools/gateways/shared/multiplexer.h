@@ -65,6 +65,9 @@ void multiplexer_destroy (multiplexer_t **self_p);
 void multiplexer_start (multiplexer_t *self, order_t *order);
 /*  Sends the further calls of a login to another node, as owners_leave_usual does. */
 void multiplexer_move (multiplexer_t *self, const login_t *login);
+/*  Returns true if no node answers at present, not even a ping (client/routing/health_check.h). It
+ *  is false if all nodes refuse connections, because no wait helps then. */
+bool multiplexer_is_silent (const multiplexer_t *self);
 
 #define MULTIPLEXER_LOGIN_OWNERS_COUNT 16u /* max owners for a login, beside the given nodes */
 

@@ -36,4 +36,5 @@ unit_tests += %D%/unit
 	%D%/test_verb.c
 %C%_unit_LDADD = $(tools_test_libraries)
 %C%_unit_LDFLAGS = -Wl,--wrap=multiplexer_start -Wl,--wrap=multiplexer_move \
+	-Wl,--wrap=multiplexer_is_silent \
 	-Wl,--wrap=clock_now_ms -Wl,--wrap=clock_now_us -Wl,--wrap=login_table_try

@@ -36,7 +36,7 @@ typedef struct {
     size_t open_count;
     order_t *others[ORDERS_COUNT];
     size_t others_sent, others_answered;
-    bool serves, moved;
+    bool serves, moved, silent;
     uint64_t now_us;
     uint64_t
         lease_ids[UINT8_MAX + 1]; /* of the last ask for a turn, by the first byte of its key */
@@ -55,6 +55,7 @@ static void s_leave (int *client)
 
 void __wrap_multiplexer_start (multiplexer_t *self, order_t *order);
 void __wrap_multiplexer_move (multiplexer_t *self, const login_t *login);
+bool __wrap_multiplexer_is_silent (const multiplexer_t *self);
 void __wrap_login_table_try (login_table_t *self, bytes_t token, bool again,
                              login_attempt_t *attempt);
 uint64_t __wrap_clock_now_us (void), __wrap_clock_now_ms (void), __real_clock_now_us (void);
@@ -95,6 +96,12 @@ void __wrap_multiplexer_move (multiplexer_t *self, const login_t *login)
 {
     (void) self, (void) login;
     s_rig.moved = true;
+}
+
+bool __wrap_multiplexer_is_silent (const multiplexer_t *self)
+{
+    (void) self;
+    return s_rig.silent;
 }
 
 void __wrap_login_table_try (login_table_t *self, bytes_t token, bool again,
@@ -206,6 +213,7 @@ static void s_answer (order_t *order, const char *text)
     order->job.lacked_time = !strncmp (text, "late ", 5);
     text += order->job.lacked_time ? 5 : 0;
     order->job.answered = strncmp (text, "silent ", 7) != 0;
+    s_rig.silent &= !order->job.answered;
     order->job.stalled = !order->job.answered || !strncmp (text, "slow ", 5);
     text = order->job.stalled ? strchr (text, ' ') + 1 : text;
     bytes_t word = bytes_view (text, strcspn (text, " "));
@@ -387,6 +395,8 @@ static bool s_step (const char *step)
         s_rig.now_us += 1000 * strtoull (step + 7, NULL, 10);
     else if (!strcmp (step, "busy") || !strcmp (step, "stuck"))
         s_crowd (*step == 'b');
+    else if (!strcmp (step, "silence") || !strcmp (step, "nodes answer"))
+        s_rig.silent = *step == 's';
     else if (!strcmp (step, "loaded"))
         s_rig.service.batcher->due.places[FLOW_LARGE_WRITES] = UINT32_MAX;
     else if (!strcmp (step, "stops"))

@@ -69,8 +69,8 @@ Test (batcher, each_command_on_an_exact_key_is_decided)
         {"a renewal", EXACT "a> EXPIRE k 9 | -> get k decided | <- tag 7 =5 | "
                             "-> write k until 4000000009000 if 7 merge | <- ok | a< :1"},
         {"the expiry time that was told is stored",
-         EXACT "a> PEXPIRE k 9000\nPEXPIRETIME k | -> get k decided | <- tag 7 =5 | "
-               "-> write k until 4000000009000 if 7 merge | <- ok | a< :1 :4000000009000"},
+         EXACT "a> PEXPIRE k 39000\nPEXPIRETIME k | -> get k decided | <- tag 7 =5 | "
+               "-> write k until 4000000039000 if 7 merge | <- ok | a< :1 :4000000039000"},
         {"a near expiry time ends the batch, as it may pass before the write",
          EXACT "a> PEXPIRE k 9\nGET k | -> get k decided | <- tag 7 =5 | "
                "-> write k until 4000000000009 if 7 merge | +20 | <- ok | -> get k decided | "

@@ -178,10 +178,109 @@ Test (lanes, a_session_waits_for_slow_or_silent_nodes)
          SESSIONS "a> GET k | -> get k sloppy | +3000 | <- slow timeout | +100 | "
                   "-> get k sloppy | <- unavailable | a< -TRYAGAIN ..."},
         {"but not while the nodes wake from a silence",
-         SESSIONS "a> GET k | -> get k sloppy | " SILENT_READ "<- unavailable | +100 | "
+         SESSIONS "silence | a> GET k | -> get k sloppy | " SILENT_READ "<- unavailable | +100 | "
                   "-> get k sloppy | +6000 | <- unavailable | a< -TRYAGAIN ..."},
-        {"other keys keep their time-out",
-         SESSIONS "a> GET x | -> get x | +3000 | <- late silent timeout | a< -TRYAGAIN ..."},
+        {"also if its own request has not timed out, and with --timeout",
+         "--timeout 3000 " SESSIONS "silence | +7000 | " SETS
+         "+500 | <- unavailable | +100 | " SETS_AGAIN},
+        {"other keys keep their time-out while the nodes are only slow",
+         SESSIONS "a> GET x | -> get x | +3000 | <- late slow timeout | a< -TRYAGAIN ..."},
+    };
+    BATCHER_RIG_RUN (cases);
+}
+
+#define GETS_IN_SILENCE "silence | a> GET k | -> get k | "
+#define AGAIN SILENT_3_S "-> get k | "
+#define INCREMENTS "-> get k decided | <- tag 7 =5 | -> write k add 1 if 7 merge | "
+#define HAS_RETURNED "silence | +7000 | nodes answer | "
+#define GIVES_UP "+3000 | <- late silent timeout | a< -TRYAGAIN ..."
+#define NOT_IN_TIME "< -TRYAGAIN the nodes have not answered in time..."
+
+Test (lanes, commands_on_all_keys_wait_through_a_silence)
+{
+    static const batcher_case_t cases[] = {
+        {"a read", GETS_IN_SILENCE THRICE (AGAIN) "<- =v | a< $1 v"},
+        {"for 30 s",
+         GETS_IN_SILENCE THRICE (THRICE (AGAIN)) "+2100 | <- silent timeout | a" NOT_IN_TIME},
+        {"a lock", "silence | a> SET k 1 NX | -> get k decided | " SILENT_3_S
+                   "-> get k decided | <- tag 7 none | -> write k ... | <- ok | a< +OK"},
+        {"an increment in doubt is resent, and does not run again",
+         "a> INCR k | " INCREMENTS "silence | +3000 | <- silent unknown | -> resend 3000 | +3000 | "
+         "<- unknown | -> resend 3000 | <- ok | a< :6"},
+        {"nor when its time is over",
+         "a> INCR k | " INCREMENTS
+         "silence | +30000 | <- silent unknown | a< -ERR the outcome is unknown..."},
+        {"the silence does not count as time lost to other writers",
+         "a> INCR k | " INCREMENTS
+         "silence | +7000 | <- silent unknown | -> resend 3000 | <- changed | "
+         "-> turn k ask | <- ok | " INCREMENTS "<- ok | a< :6"},
+        {"a lazy renewal",
+         "--lazy-renewal k | silence | a> EXPIRE k 900 | -> get k | " AGAIN "<- none | a< :0"},
+        {"in the queue",
+         "stuck | silence | a> GET k | +3100 | +25000 | -> get k | <- =v | a< $1 v"},
+        {"the rest of a pipeline does not wait for another 30 s",
+         "silence | a> GET k\nPING\nGET j | -> get k | +30000 | <- silent timeout | "
+         "a< -TRYAGAIN ... +PONG -TRYAGAIN ..."},
+        {"PING does not wait", "silence | +7000 | a> PING | a< +PONG"},
+    };
+    BATCHER_RIG_RUN (cases);
+}
+
+Test (lanes, an_option_or_an_answer_keeps_the_time_out)
+{
+    static const batcher_case_t cases[] = {
+        {"--timeout", "--timeout 3000 | " GETS_IN_SILENCE GIVES_UP},
+        {"--max-wait", "--max-wait 9000 | " GETS_IN_SILENCE GIVES_UP},
+        {"--sentinel", SENTINEL GETS_IN_SILENCE GIVES_UP},
+        {"nodes that answer pings", "a> GET k | -> get k | " GIVES_UP},
+        {"a moment's doubt", "silence | +50 | nodes answer | a> GET k | -> get k | " GIVES_UP},
+        {"nodes that begin to refuse connections",
+         GETS_IN_SILENCE AGAIN "<- no_node | a< -TRYAGAIN ..."},
+        {"an overload after the silence",
+         HAS_RETURNED "+10 | busy | a> GET k | +990 | +300 | a" OVERLOADED},
+    };
+    BATCHER_RIG_RUN (cases);
+}
+
+Test (lanes, commands_wait_for_two_time_outs_after_a_silence)
+{
+    static const batcher_case_t cases[] = {
+        {"an increment does not merge",
+         HAS_RETURNED "+500 | a> INCR k | -> get k decided | <- unavailable | +100 | " INCREMENTS
+                      "<- ok | a< :6 | merged 0"},
+        {"until that time is over", HAS_RETURNED
+         "a> INCR k | -> get k decided | +5800 | <- unavailable | +100 | -> get k decided | "
+         "+100 | <- unavailable | -> get k sloppy | <- =5 | -> write k add 1 sloppy | <- ok | a< "
+         ":6 | merged 1"},
+        {"a condition then fails", HAS_RETURNED
+         "a> SETNX k 1 | -> get k decided | +6000 | <- unavailable | a< -TRYAGAIN ..."},
+        {"the nodes may shed the backlog",
+         GETS_IN_SILENCE AGAIN "<- overloaded | +20 | -> get k | <- =v | a< $1 v"},
+        {"a renewal that does without a majority leaves it to later commands to ask for one",
+         SESSIONS HAS_RETURNED "a> EXPIRE k 900 | -> get k | <- unavailable | -> expire k ... | "
+                               "<- ok | a< :1 | a> EXPIRE k 900 | -> get k | <- none | a< :0"},
+    };
+    BATCHER_RIG_RUN (cases);
+}
+
+Test (lanes, no_command_waits_through_a_silence_without_its_client)
+{
+    static const batcher_case_t cases[] = {
+        {"a read", GETS_IN_SILENCE "a leaves | " SILENT_3_S "connections 0"},
+        {"a queued read", "stuck | silence | a> GET k | a leaves | +3500 | connections 60"},
+        {"a lock", "silence | a> SETNX k 1 | -> get k decided | " SILENT_3_S
+                   "-> get k decided | a leaves | <- tag 7 none | +10 | connections 0"},
+        {"a write in doubt",
+         "a> INCR k | " INCREMENTS "silence | +3000 | <- silent unknown | "
+         "-> resend 3000 | a leaves | +3000 | <- silent unknown | +10 | connections 0"},
+        {"a pipeline behind another client's write",
+         "b> INCR k | " INCREMENTS
+         "silence | " PIPELINE ("SET k 1\nSET k 2") "a leaves | +3000 | "
+                                                    "<- silent unknown | -> resend 3000 | +3000 | "
+                                                    "<- ok | b< :6 | +10 | connections 1"},
+        {"but a pipeline that was closed at once outlasts a short silence",
+         PIPELINE ("SET k v") "-> get k | a leaves | silence | +2000 | nodes answer | +7000 | <- "
+                              "none | -> write k ... | <- ok"},
     };
     BATCHER_RIG_RUN (cases);
 }

@@ -71,7 +71,7 @@ static bool s_is_withdrawn (const order_t *order)
 }
 
 /*  Returns true if the request has failed only because the nodes are slow or silent, and its jobs
- *  wait on, as those on a key of --sessions do. It notes that *stall* in the jobs (lanes.h). */
+ *  wait on, as patient ones do. It notes that *stall* in the jobs (lanes.h). */
 static bool s_note_stall (const batch_t *self)
 {
     return lanes_note_stall (batch_first_job (self), self->job_count, &self->order.job);
@@ -171,6 +171,7 @@ static void s_on_defeat (batch_t *self)
     /* The wait for a turn does not count against the time-out. */
     if (key_turn_note_defeat (queue) || queue->defeated_ms == 0)
         queue->defeated_ms = self->began_ms;
+    queue->defeated_ms = lanes_after_silence_ms (queue->batcher, queue->defeated_ms);
     if (clock_now_ms () >= queue->defeated_ms + (uint64_t) service->options->timeout_ms) {
         ordering_fail_majority (self, OUTCOME_AGAIN, false,
                                 "other writers kept changing the key until the time-out");
@@ -230,9 +231,11 @@ static void s_fail_majority (batch_t *self)
 {
     cw_status_t status = self->order.call.status;
     bool reads = self->order.call.op == CW_GET;
-    /* A decided write also gets these statuses on a busy key. */
+    /* A decided write also gets these statuses on a busy key. After a silence, an outage would
+     * make the commands of other keys merge, which should wait instead. */
     if ((status == CW_UNAVAILABLE || status == CW_TIMEOUT) && !s_is_late (self) &&
-        !s_is_decided_write (self))
+        !s_is_decided_write (self) &&
+        !lanes_waits_for_nodes (self->queue->batcher, clock_now_ms ()))
         ordering_note_outage (self->queue,
                               self->request.decided ? METHOD_DECIDED : METHOD_MAJORITY);
     if (self->method == METHOD_MERGING) {
@@ -299,7 +302,7 @@ typedef enum {
     FAILURE_COUNTER_LIMIT,  /* One node's share of a counter may be at its limit. */
     FAILURE_KEY_FULL,       /* The key is still full after all repeats. */
     FAILURE_DISAGREEMENT,   /* The write still misses the key that its read finds. */
-    FAILURE_STALL,          /* The nodes are slow or silent, and the key is of --sessions. */
+    FAILURE_STALL,          /* The nodes are slow or silent, and the jobs are patient. */
     FAILURE_ABANDONED,      /* A stall with an unknown outcome, and a client has left. */
     FAILURE_IN_DOUBT,       /* The outcome is unknown, and a resend does no harm. */
     FAILURE_NO_MAJORITY,    /* ordering.h says which jobs are downgraded. */
@@ -627,6 +630,12 @@ static void s_run (batch_t *self)
 
 /* ---- the read ---- */
 
+/*  Returns true if the read has asked a majority only to skip renewals, which can do without. */
+static bool s_needs_no_majority (const batch_t *self)
+{
+    return self->may_skip_renewals && self->method == METHOD_MERGING && s_downgrade_may_help (self);
+}
+
 /*  Handles the outcome of a read, also if no reply has come. */
 static void s_on_read_reply (order_t *order)
 {
@@ -653,7 +662,7 @@ static void s_on_read_reply (order_t *order)
         s_read (self);
     else if (order->call.status == CW_OVERLOADED)
         s_on_overload (self);
-    else if (s_note_stall (self) && !(self->may_skip_renewals && s_downgrade_may_help (self)))
+    else if (s_note_stall (self) && !s_needs_no_majority (self))
         s_on_stall (self);
     else if (s_downgrade_may_help (self))
         s_fail_majority (self);

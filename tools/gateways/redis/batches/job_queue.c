@@ -232,6 +232,9 @@ batcher_t *batcher_new (service_t *service, multiplexer_t *multiplexer)
     batcher_t *self = memory_new (1, sizeof *self);
     self->service = service;
     self->multiplexer = multiplexer;
+    self->waits_for_nodes = !options_given (service->options, "--timeout") &&
+                            !options_given (service->options, "--max-wait") &&
+                            !options_given (service->options, "--sentinel");
     concurrency_limit_init (&self->concurrency_limit, (uint64_t) service->options->timeout_ms);
     fair_queue_init (&self->due, LIMIT_REDIS_BATCHES_COUNT,
                      (uint64_t) service->options->timeout_ms);

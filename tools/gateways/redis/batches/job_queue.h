@@ -60,7 +60,7 @@ typedef struct job_queue {
     bool relaxed;             /* A pattern of --relaxed matches the key. */
     bool exact;               /* A pattern of --exact matches the key. */
     bool lazy;                /* A pattern of --lazy-renewal matches the key. */
-    bool is_session;          /* Its jobs are patient (lanes.h). */
+    bool is_session;          /* Its jobs are always patient (lanes.h). */
     bool unreadable;          /* A read was refused, so only a SET without a read can succeed. */
     bool last_write_merged;   /* That write may be missing at a majority. */
     bool floor_is_narrow;     /* It may lack shares (fast_path.h). */
@@ -89,9 +89,10 @@ struct batcher {
     fair_queue_t due;
     TAILQ_HEAD (, job_queue) resting;
     concurrency_limit_t concurrency_limit;
-    uint64_t heard_ms;   /* when a request was last served, or none was under way */
-    uint64_t lenient_ms; /* Until then, the backlog is that of a pause (lanes.h). */
-    uint64_t swept_ms;   /* when lanes.h last judged all patient commands */
+    uint64_t heard_ms;    /* when a request was last served, or none was under way */
+    uint64_t lenient_ms;  /* Until then, the backlog is that of a pause (lanes.h). */
+    uint64_t swept_ms;    /* when lanes.h last judged all patient commands */
+    bool waits_for_nodes; /* Commands on all keys wait through a silence (lanes.h). */
     size_t batches_under_way;
     size_t floor_bytes;
     unsigned reads_before_replace;   /* So many further batches of SETs read first. */

@@ -13,10 +13,8 @@
 #define REST_MAX_UNITS 5u
 #define SHED_TIMEOUTS 10u /* A pipeline's command fails if the nodes shed it for so long. */
 #define PATIENT_MS 30000u
-#define SWEEP_MS 250u /* between two looks for the clients of all patient commands */
-/*  Nodes that wake one by one take each other for down. So for this many time-outs after a silence
- *  of all, their refusals count as a stall. */
-#define WAKING_TIMEOUTS 2u
+#define SWEEP_MS 250u      /* between two looks for the clients of all patient commands */
+#define WAKING_TIMEOUTS 2u /* The recovery after a silence lasts so many time-outs. */
 
 /* ---- the lanes ---- */
 
@@ -109,12 +107,60 @@ void lanes_leave (job_t *job)
     }
 }
 
-/* ---- refusals ---- */
+/* ---- a silence of all nodes ---- */
 
 static uint64_t s_timeout_ms (const service_t *service)
 {
     return (uint64_t) service->options->timeout_ms;
 }
+
+/*  A silence counts only after a unit, since each attempt to connect to a port that refuses looks
+ *  like one for a moment. */
+static void s_watch_silence (const batcher_t *batcher, uint64_t now_ms)
+{
+    silence_t *silence = &batcher->service->silence;
+    if (!multiplexer_is_silent (batcher->multiplexer))
+        silence->suspected_ms = 0;
+    else if (silence->suspected_ms == 0)
+        silence->suspected_ms = now_ms;
+    else if (now_ms >= silence->suspected_ms + batcher->concurrency_limit.unit_ms) {
+        silence->began_ms = silence->suspected_ms;
+        silence->until_ms = now_ms;
+    }
+}
+
+/*  Returns true during a silence, and during the recovery after it. */
+static bool s_is_recovering (const service_t *service, uint64_t now_ms)
+{
+    return service->silence.until_ms > 0 &&
+           now_ms < service->silence.until_ms + WAKING_TIMEOUTS * s_timeout_ms (service);
+}
+
+bool lanes_waits_for_nodes (const batcher_t *batcher, uint64_t now_ms)
+{
+    return batcher->waits_for_nodes && s_is_recovering (batcher->service, now_ms);
+}
+
+uint64_t lanes_after_silence_ms (const batcher_t *batcher, uint64_t since_ms)
+{
+    return batcher->waits_for_nodes ? MAX (since_ms, batcher->service->silence.until_ms) : since_ms;
+}
+
+/*  Returns since when a command has waited in the latest silence, be it still unparsed. */
+static uint64_t s_silent_since_ms (const job_t *root)
+{
+    return MAX (root->command.arrived_ms, root->caller->service->silence.began_ms);
+}
+
+static bool s_is_patient (const job_t *root, const job_queue_t *queue, uint64_t now_ms)
+{
+    const batcher_t *batcher = queue->batcher;
+    return queue->is_session || (lanes_waits_for_nodes (batcher, now_ms) &&
+                                 (root->admission.stalled ||
+                                  root->command.arrived_ms <= batcher->service->silence.until_ms));
+}
+
+/* ---- refusals ---- */
 
 /*  Returns how long a single command may wait. */
 static uint64_t s_patience_ms (const batcher_t *batcher, const flow_t *flow, uint64_t now_ms)
@@ -135,6 +181,9 @@ static bool s_is_abandoned (const job_t *root, uint64_t now_ms)
     bool late =
         slept || root->admission.stalled ||
         (!caller->since_idle.pipelines && root->command.began_us / 1000 + timeout_ms < now_ms);
+    /* Without the wait, such a command would have failed by now, also in a pipeline. */
+    late |= service->batcher->waits_for_nodes &&
+            s_silent_since_ms (root) + timeout_ms < service->silence.until_ms;
     bool fails_over = service->sentinel != NULL;
     late |= fails_over && (root->command.arrived_ms + JOB_FAILOVER_MS < now_ms ||
                            root->command.arrived_ms < service->standstill_end_ms + JOB_FAILOVER_MS);
@@ -170,7 +219,8 @@ static bool s_is_unwanted (const job_t *root, const flow_t *flow, uint64_t now_m
 uint64_t lanes_max_wait_ms (const job_queue_t *queue)
 {
     uint64_t timeout_ms = s_timeout_ms (queue->batcher->service);
-    return queue->is_session ? MAX (PATIENT_MS, timeout_ms) : timeout_ms;
+    bool may_wait = queue->is_session || queue->batcher->waits_for_nodes;
+    return may_wait ? MAX (PATIENT_MS, timeout_ms) : timeout_ms;
 }
 
 /*  Returns how much longer a patient command may wait. A pipeline's wait in the queue has no bound,
@@ -185,15 +235,22 @@ static uint64_t s_left_ms (const job_t *root, const job_queue_t *queue, uint64_t
     if (root->admission.stalled && service->sentinel &&
         service_readiness (service) == READINESS_UNREADY)
         return 0;
-    uint64_t until_ms = root->command.began_us / 1000 + lanes_max_wait_ms (queue);
+    uint64_t since_ms = root->command.began_us / 1000;
+    if (!queue->is_session) /* The rest of a long pipeline does not begin to wait anew. */
+        since_ms = MIN (since_ms, s_silent_since_ms (root));
+    uint64_t until_ms = since_ms + lanes_max_wait_ms (queue);
     return until_ms > now_ms ? until_ms - now_ms : 0;
 }
 
 uint32_t lanes_timeout_ms (const job_t *job)
 {
     const job_queue_t *queue = job->queue;
-    uint64_t left_ms =
-        queue->is_session ? s_left_ms (job->root, queue, clock_now_ms ()) : UINT64_MAX;
+    uint64_t left_ms = UINT64_MAX;
+    if (queue->is_session || job->root->admission.stalled) {
+        uint64_t now_ms = clock_now_ms ();
+        if (s_is_patient (job->root, queue, now_ms))
+            left_ms = s_left_ms (job->root, queue, now_ms);
+    }
     return (uint32_t) MIN (left_ms, s_timeout_ms (queue->batcher->service));
 }
 
@@ -216,7 +273,8 @@ static bool s_is_excess (const job_t *root, const job_queue_t *queue, bool stand
         return shed &&
                now_ms > root->admission.shed_ms +
                             MAX (SHED_TIMEOUTS * s_timeout_ms (service), lanes_max_wait_ms (queue));
-    if (queue->is_session || (!shed && (!stands || caller->since_idle.has_batch)) ||
+    if (s_is_patient (root, queue, now_ms) ||
+        (!shed && (!stands || caller->since_idle.has_batch)) ||
         now_ms <= root->command.began_us / 1000 + s_patience_ms (service->batcher, flow, now_ms))
         return false;
     if (shed)
@@ -244,7 +302,7 @@ static dropped_t s_find_verdict (job_t *root, const job_queue_t *queue, bool pat
             return DROPPED_ABANDONED;
     }
     if (queue && patient && s_left_ms (root, queue, now_ms) == 0)
-        return root->admission.stalled ? DROPPED_STALLED : DROPPED_EXCESS;
+        return root->admission.stalled || !queue->is_session ? DROPPED_STALLED : DROPPED_EXCESS;
     return queue && s_is_excess (root, queue, stands, now_ms) ? DROPPED_EXCESS : DROPPED_NOT;
 }
 
@@ -253,7 +311,8 @@ static void s_judge (job_t *root, const job_queue_t *queue, bool stands, uint64_
 {
     if (root->admission.dropped != DROPPED_NOT)
         return;
-    root->admission.dropped = s_find_verdict (root, queue, queue->is_session, stands, now_ms);
+    root->admission.dropped =
+        s_find_verdict (root, queue, s_is_patient (root, queue, now_ms), stands, now_ms);
     if (root->admission.dropped == DROPPED_ABANDONED && queue->is_session)
         fair_queue_note_overload (queue->entry.flow, now_ms);
 }
@@ -343,7 +402,7 @@ job_queue_t *lanes_next (batcher_t *batcher)
 static void s_tend_flow (batcher_t *batcher, const flow_t *flow, bool sweeps, uint64_t now_ms)
 {
     uint64_t max_wait_ms = flow->patient_writes ? 0 : batcher->service->max_wait_ms;
-    bool rests = flow->patient ? !sweeps : flow->bulk;
+    bool rests = flow->patient || lanes_waits_for_nodes (batcher, now_ms) ? !sweeps : flow->bulk;
     uint64_t patience_ms = rests ? UINT32_MAX : s_patience_ms (batcher, flow, now_ms);
     uint64_t wait_ms = max_wait_ms > 0 ? MIN (max_wait_ms, patience_ms) : patience_ms;
     job_queue_t *queue = s_queue (TAILQ_FIRST (&flow->waiting));
@@ -364,6 +423,7 @@ static void s_tend_flow (batcher_t *batcher, const flow_t *flow, bool sweeps, ui
 void lanes_tend (batcher_t *batcher)
 {
     uint64_t now_ms = clock_now_ms (), unit_ms = batcher->concurrency_limit.unit_ms;
+    s_watch_silence (batcher, now_ms);
     /* A window that is full of large values explains a silence, so that is no pause. */
     if (batcher->batches_under_way > 0 && now_ms > batcher->heard_ms + PAUSE_UNITS * unit_ms &&
         fair_queue_has_room (&batcher->due, FLOW_LARGE_WRITES))
@@ -377,26 +437,23 @@ void lanes_tend (batcher_t *batcher)
 
 /* ---- requests that fail ---- */
 
-static bool s_has_stalled (const job_t *root, const dispatch_t *request, uint64_t now_ms)
+static bool s_has_stalled (const service_t *service, const dispatch_t *request, uint64_t now_ms)
 {
     if (request->stalled || request->status == CW_OVERLOADED)
         return true;
-    bool wakes = root->admission.silence_ms > 0 &&
-                 now_ms < root->admission.silence_ms +
-                              WAKING_TIMEOUTS * s_timeout_ms (root->caller->service);
-    return wakes && (request->status == CW_UNAVAILABLE || request->status == CW_UNKNOWN);
+    return s_is_recovering (service, now_ms) &&
+           (request->status == CW_UNAVAILABLE || request->status == CW_UNKNOWN);
 }
 
 bool lanes_note_stall (job_t *job, size_t count, const dispatch_t *request)
 {
     uint64_t now_ms = clock_now_ms ();
-    if (!job->queue->is_session || !s_has_stalled (job->root, request, now_ms))
+    const batcher_t *batcher = job->queue->batcher;
+    bool may_wait = job->queue->is_session || lanes_waits_for_nodes (batcher, now_ms);
+    if (!may_wait || !s_has_stalled (batcher->service, request, now_ms))
         return false;
-    for (; job && count-- > 0; job = TAILQ_NEXT (job, waiting)) {
+    for (; job && count-- > 0; job = TAILQ_NEXT (job, waiting))
         job->root->admission.stalled = true;
-        if (request->stalled && !request->answered)
-            job->root->admission.silence_ms = now_ms;
-    }
     return true;
 }
 

@@ -37,11 +37,22 @@ job_queue_t *lanes_next (batcher_t *batcher);
 /*  Refuses the commands that have waited too long in their queue. */
 void lanes_tend (batcher_t *batcher);
 
+/*  A *silence* is a time in which no node answers even a ping. In the *recovery*, which is the two
+ *  time-outs after it, the nodes may still take each other for dead. So patient commands then wait
+ *  after a refusal too. Without --timeout, --max-wait and --sentinel, each command on a key that
+ *  meets a silence or such a refusal is patient, until the recovery ends.
+ *
+ *  Returns true if such a gateway is in a silence or in its recovery. */
+bool lanes_waits_for_nodes (const batcher_t *batcher, uint64_t now_ms);
+/*  Returns from when a time-out counts that would begin at `since_ms`. A silence through which
+ *  commands have waited makes it begin again. */
+uint64_t lanes_after_silence_ms (const batcher_t *batcher, uint64_t since_ms);
+
 /*  Fails a job that waits for no batch, if it must not get one. Returns whether it did. */
 bool lanes_refuses (job_t *job);
 /*  A write is *abandoned* if it has waited beyond the time-out, and its client has gone. It is
  *  dropped, as that client may have written again through another gateway. The time that a write
- *  waits behind its own pipeline does not count.
+ *  waits behind its own pipeline does not count, except in a silence.
  *
  *  With --sentinel, clients fail over as soon as their own time-outs end. So a wait of
  *  JOB_FAILOVER_MS is enough, and so is an arrival just after the gateway has stood still. If that

@@ -33,6 +33,13 @@
 typedef struct job job_t;
 typedef TAILQ_HEAD (job_list, job) job_list_t;
 
+/*  The latest time in which no node has answered, by clock_now_ms. Only lanes.c writes it. */
+typedef struct {
+    uint64_t suspected_ms; /* since when no node answers; 0: one does */
+    uint64_t began_ms;
+    uint64_t until_ms; /* It moves on while the silence lasts; 0: there has been none. */
+} silence_t;
+
 /*  The state that all connections share. */
 typedef struct {
     const options_t *options;
@@ -49,6 +56,7 @@ typedef struct {
     struct sentinel_group *group;    /* with --sentinel-group; else NULL */
     uint64_t began_ms;
     uint64_t standstill_end_ms; /* when the gateway last stood still (connection.h) */
+    silence_t silence;
     uint64_t stopping_since_ms; /* 0: the gateway still accepts connections */
     cluster_facts_t cluster;    /* Its readiness is known only with --sentinel or --metrics. */
     job_list_t pings;           /* PING, ROLE and SENTINEL wait here for the first facts */
@@ -168,7 +176,6 @@ typedef struct {
     bool stalled;   /* It has outlasted the time-out of a request (lanes.h). */
     dropped_t dropped;
     uint64_t shed_ms;             /* when the nodes first refused it as overloaded, or 0 */
-    uint64_t silence_ms;          /* when its request last ended without any node's answer, or 0 */
     uint64_t client_checked_pass; /* the last pass in which its client was looked for */
     size_t admitted;              /* its jobs in JOB_QUEUED */
     job_list_t backlog;           /* its jobs in JOB_DEFERRED */
