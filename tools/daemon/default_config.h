@@ -13,9 +13,10 @@
 /*  Finds the file (cartwheeld(8), FILES), and reads it if it exists. `hosts`: --listen or --join is
  *  given. Returns 0 or -1. */
 int default_config_open (config_draft_t *draft, bool hosts, char *why);
-/*  Whether an option that repairs or reads an existing node would meet a new one in the user's home,
- *  while this machine's service has the real one. `why` then has the steps for the service. */
+/*  The options that repair or read an existing node. */
 typedef enum { RECOVERY_NONE, RECOVERY_EXPORT, RECOVERY_SALVAGE, RECOVERY_LOSE_DATA } recovery_t;
+/*  Whether the option would meet a new node in the user's home, while this machine's service has
+ *  the real one. `why` then has the steps for the service. */
 bool default_config_misses_service (const config_draft_t *draft, recovery_t option, char *why);
 /*  Whether another process runs on the data folder. */
 bool default_config_in_use (const config_t *config, char *why);
