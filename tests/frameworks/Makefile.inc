@@ -4,6 +4,7 @@ EXTRA_DIST += \
 	%D%/bullmq.mjs.in \
 	%D%/check_frameworks.py \
 	%D%/check_languages.py \
+	%D%/check_network.py \
 	%D%/check_sentinel.py \
 	%D%/django_shop.py.in \
 	%D%/express.mjs.in \
@@ -40,6 +41,7 @@ frameworks-packages:
 .PHONY: frameworks-packages
 
 suite.frameworks = NODE_PATH='$(abs_builddir)/frameworks/node_modules' $(watch) $(PYTHON3) -B $(srcdir)/%D%/check_frameworks.py && \
+	NODE_PATH='$(abs_builddir)/frameworks/node_modules' $(watch) $(PYTHON3) -B $(srcdir)/%D%/check_network.py && \
 	NODE_PATH='$(abs_builddir)/frameworks/node_modules' $(watch) $(PYTHON3) -B $(srcdir)/%D%/check_sentinel.py && \
 	$(watch) $(PYTHON3) -B $(srcdir)/%D%/check_languages.py
 suite.frameworks.needs = all frameworks-packages last-release

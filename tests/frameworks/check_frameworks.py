@@ -98,7 +98,8 @@ def open_gate(path):
         return open(os.open(path, os.O_WRONLY | os.O_NONBLOCK), "wb")
 
 
-class Frameworks(ClusterCase):
+class Applications(ClusterCase):
+    """Starts web applications."""
     shape = None
 
     def start(self, title, nodes, name, command, new_gateway=None):
@@ -129,6 +130,8 @@ class Frameworks(ClusterCase):
         harness.wait_for(lambda: server.poll() is not None or listens(address), "the application", seconds=SECONDS)
         return address
 
+
+class Frameworks(Applications):
     def asynchronous_django(self):
         python = os.path.join(os.environ["NODE_PATH"], "../django/bin/python")
         if not os.path.exists(python):
