@@ -476,8 +476,9 @@ static void s_iterate (shell_t *self)
                    "this node uses more CPU time under load; allow sched_setscheduler, or set "
                    "node/scheduling = normal");
     char line[LIMIT_SENTENCE_BYTES];
-    while (drop_counters_line (&self->drops, self->now_us, line, sizeof line))
-        s_log (self, LEVEL_WARNING, line);
+    level_t level;
+    while (drop_counters_line (&self->drops, self->now_us, &level, line, sizeof line))
+        s_log (self, level, line);
     s_flush_clients (self);
     transport_flush (self->transport);
 }

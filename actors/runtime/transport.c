@@ -405,7 +405,10 @@ static bool s_accepts (transport_t *self, bytes_t beginning, head_t *head)
         return false;
     }
     drop_t drop = s_refusal (self, head);
-    if (drop != DROP_COUNT)
+    /* A node that starts gets its members' frames before it knows its cluster. It cannot tell them
+     * from a stranger's yet, so it blames nobody. */
+    bool undecided = self->cluster == 0 && (drop == DROP_FOREIGN || drop == DROP_NON_MEMBER);
+    if (drop != DROP_COUNT && !undecided)
         s_count_drop (self, drop, message_schema (head->type)->name);
     return drop == DROP_COUNT;
 }

@@ -9,7 +9,8 @@
  *  Nothing waits. Without room or a connection, a message is lost and counted. Ring snapshots that
  *  pass through the actor name the members. The head of a frame is checked before its record is
  *  decoded. If it comes from another cluster or a non-member, it is refused, except by gossip. If
- *  its type does not travel, or it is damaged, it is refused too.
+ *  its type does not travel, or it is damaged, it is refused too. While the node knows no cluster,
+ *  it refuses all senders, and counts none as a stranger.
  */
 #ifndef CARTWHEEL_TRANSPORT_H
 #define CARTWHEEL_TRANSPORT_H

@@ -491,7 +491,7 @@ Test (transport, a_frame_is_refused_by_its_head_before_it_is_decoded)
     s_clear (&rig);
 }
 
-Test (transport, before_the_first_snapshot_all_are_strangers)
+Test (transport, before_the_first_snapshot_all_are_refused_and_none_is_blamed)
 {
     rig_t rig;
     s_init (&rig);
@@ -503,10 +503,21 @@ Test (transport, before_the_first_snapshot_all_are_strangers)
     transport_rig_send (hand, message, (address_t){1, ROLE_COORDINATOR}, ROLE_REPLICA);
     transport_rig_send (hand, transport_rig_scan (1), (address_t){1, ROLE_COORDINATOR},
                         ROLE_REPLICA);
+    zmq_send (zsock_resolve (hand), "x", 1, 0); /* Its count shows that the others were read. */
     AWAIT (({
         cr_assert_null (transport_rig_poll (rig.replica, 10));
-        rig.drops[1].count[DROP_NON_MEMBER] == 1 && rig.drops[1].count[DROP_FOREIGN] == 1;
+        rig.drops[1].count[DROP_FRAMES] == 1;
     }));
+    cr_assert_eq (rig.drops[1].count[DROP_NON_MEMBER], 0);
+    cr_assert_eq (rig.drops[1].count[DROP_FOREIGN], 0);
+
+    s_learn (&rig, 2);
+    s_send_hollow (hand, MESSAGE_scan, (address_t){1, ROLE_COORDINATOR},
+                   (origin_t){TOYS_CLUSTER + 1, 5, 0});
+    transport_rig_send (hand, transport_rig_scan (2), (address_t){1, ROLE_COORDINATOR},
+                        ROLE_REPLICA);
+    s_expect_last (&rig, 2);
+    cr_assert_eq (rig.drops[1].count[DROP_FOREIGN], 1, "a real stranger is reported");
     zsock_destroy (&hand);
     s_clear (&rig);
 }
