@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_cluster.py - tools/cluster starts, stops and kills the nodes of a folder, and config/three and config/five are such folders.
+"""test_cluster.py - tools/cluster writes, starts, stops and kills the nodes of a folder, and config/three and config/five are such folders.
 
 The sample files run as they are but for their address, which is one that only this process uses.
 Environment: CARTWHEEL names the node's program, `cartwheel` stands beside it; CARTWHEEL_SOURCE the sources.
@@ -8,10 +8,12 @@ import glob
 import os
 import re
 import shutil
+import stat
 import subprocess
 import sys
 import tempfile
 import unittest
+from pathlib import Path
 
 import harness
 from harness import wait_for
@@ -286,6 +288,77 @@ class Script(harness.Case):
         done = self.run_script("start", folder, status=FAILED, CARTWHEELD="/nowhere/cartwheeld")
         self.assertIn("CARTWHEELD", done.stderr)
 
+    def expect_calm_start(self, folder):
+        """The script repeats no verdict of a cluster that is still forming, and no node warns."""
+        said = self.run_script("start", folder, status=DONE, CLUSTER_SECONDS="120").stderr
+        self.assertRegex(said, r"\A(cluster: waiting: the nodes are starting.*\n)?cluster: ready: .*\n\Z")
+        for log in Path(folder, "run").glob("*.log"):
+            self.assertNotRegex(log.read_text(), "level=(warning|error)")
+
+    def init_local(self, number, *options):
+        """A new folder from `init`, moved to an address of this process."""
+        folder = os.path.join(self.parent, "new", "shop")
+        self.run_script("init", folder, str(number), *options, status=DONE)
+        self.addCleanup(self.end, folder)
+        for path in Path(folder).iterdir():
+            path.write_text(path.read_text().replace("127.0.0.1", harness.address()))
+        return folder
+
+    def test_init_of_local_nodes(self):
+        folder = self.init_local(5)
+        self.assertEqual(sorted(os.listdir(folder)), ["node%d.cfg" % (i + 1) for i in range(5)])
+        self.expect_calm_start(folder)
+        self.assertIn("healthy: cluster shop, 5 of 5 nodes reachable", self.run_script("status", folder, status=DONE).stdout)
+
+    def test_start_without_waiting(self):
+        """No cluster forms until both seeds run, and the first one goes on running meanwhile."""
+        folder = self.init_local(2, "--name", "pair")
+        self.run_script("start", "--no-wait", folder, "node1", status=DONE)
+        self.assertEqual(len(running(folder)), 1)
+        wait_for(lambda: "founds no cluster" in Path(folder, "run/node1.log").read_text(), "the wait for the other seed", 60)
+        self.assertIn("node2 does not run\n", self.run_script("status", folder, status=FAILED).stdout)
+        self.run_script("start", folder, "node2", "--no-wait", status=DONE)
+        wait_for(lambda: "healthy: cluster pair, 2 of 2" in self.run_script("status", folder).stdout, "the cluster", 60)
+
+    def test_init_of_machines(self):
+        folder = Path(self.parent, "shop")
+        done = self.run_script("init", "--name=eu.shop", str(folder), "db1,DB2.example.org", "203.0.113.3", "[2001:db8::4]", status=DONE)
+        names = ["db1", "db2.example.org", "node3", "node4"]
+        self.assertEqual(sorted(os.listdir(folder)), ["cluster.secret", *(name + ".cfg" for name in names)])
+        secret = folder / "cluster.secret"
+        self.assertEqual(stat.S_IMODE(secret.stat().st_mode), 0o600)
+        self.assertRegex(secret.read_text(), r"\Acws1_\S+\n\Z")
+        for name in names:
+            text = (folder / (name + ".cfg")).read_text()
+            self.assertNotRegex(text + done.stdout + done.stderr, "cws1_|trusted")
+            for line in "name = eu.shop\n", "data = /var/lib/cartwheel/%s\n" % name, "bootstrap = all-seeds ":
+                self.assertIn(line, text)
+
+        def checks():
+            return [harness.run("--check", "--config", str(folder / (name + ".cfg")), "--set", "node/data=" + self.parent + "/data")
+                    for name in names]
+        self.assertEqual(checks(), [(0, "", "")] * 4)
+        secret.unlink()
+        for status, out, err in checks()[:2]:  # With the address of another machine, only the file itself is checked.
+            self.assertEqual(status, 1)
+            self.assertIn("cluster.secret does not exist", out + err)
+
+    def test_init_replaces_nothing(self):
+        for name, arguments in ("node3.cfg", ["3"]), ("db2.cfg", ["db1", "db2"]), ("cluster.secret", ["db1", "db2"]):
+            folder = Path(tempfile.mkdtemp(dir=self.parent))
+            (folder / name).write_text("mine")
+            self.assertIn(name + " exists", self.run_script("init", str(folder), *arguments, status=FAILED).stderr)
+            self.assertEqual({path.name: path.read_text() for path in folder.iterdir()}, {name: "mine"})
+
+    def test_init_refuses_what_it_does_not_understand(self):
+        folder = os.path.join(self.parent, "shop")
+        for arguments in ([], ["0"], ["65"], ["3", "db1"], [""], ["db1", "DB1"], ["db1:7101"], ["../db1"], ["10.0.0.256"], ["0.0.0.0"],
+                          ["::"], ["1:::2"], ["db1", "localhost"], ["node2", "10.0.0.2"], ["3", "--name"], ["3", "--name", 'a"b'],
+                          ["3", "--name="], ["3", "--no-wait"], ["3", "--force"]):
+            with self.subTest(arguments=arguments):
+                self.assertNotEqual(self.run_script("init", folder, *arguments, status=USAGE).stderr, "")
+                self.assertFalse(os.path.exists(folder))
+
     def check_samples(self, name, number):
         folder = self.sample(name)
         files = sorted(os.listdir(folder))
@@ -296,7 +369,7 @@ class Script(harness.Case):
 
     def test_three(self):
         folder = self.check_samples("three", 3)
-        self.run_script("start", folder, status=DONE)
+        self.expect_calm_start(folder)
         self.assertEqual(len(running(folder)), 3)
         out = self.run_script("status", folder, status=DONE).stdout
         self.assertRegex(out, r"healthy: cluster three, 3 of 3 nodes reachable")
