@@ -89,6 +89,23 @@ class Watching(ClusterCase):
         times = re.findall(r"(?m)^(\S+) node2 stats ", lines.said)
         self.assertEqual(len(times), len(set(times)), "a member is followed once")
 
+    def test_a_new_member_at_the_address_of_a_removed_one(self):
+        cluster = self.new_cluster(3, interval=200)
+        cluster.start()
+        sentences, lines = Monitor(self, cluster[0], "--all", "--readable"), Monitor(self, cluster[0], "--all", "stats")
+        sentences.wait("waiting for events")
+        lines.wait(" node3 stats ")
+        old, client = cluster[2], self.client_of(cluster[0])
+        old.kill()
+        wait_for(lambda: client.op("remove", node="node3")["status"] == "ok", "the removal", EVENT_SECONDS)
+        sentences.wait(CLOCK + "node.*: node3 was removed from the cluster$")
+        new = cluster.add([old.client_endpoint, old.peer, old.gossip, old.monitor])
+        cluster.set_seeds()
+        new.start()
+        wait_for(lambda: lines.read().count(" node4 stats ") >= 20, "several rounds with node4", EVENT_SECONDS)
+        times = re.findall(r"(?m)^(\S+) node4 stats ", lines.said)
+        self.assertEqual(len(times), len(set(times)), "an address is followed once")
+
     def test_forms(self):
         cluster = self.new_cluster(1, interval=200)
         cluster.start()
