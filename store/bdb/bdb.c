@@ -195,8 +195,11 @@ static uint64_t s_reserve (const store_t *base)
 static store_cache_t s_cache (store_t *base)
 {
     bdb_t *self = s_self (base);
-    if (!atomic_load (&self->failure.failed))
-        cache_meter_update (&self->meter, self->env, cache_bytes (self->cache));
+    self->meter.figures.size_bytes = cache_bytes (self->cache);
+    if (!atomic_load (&self->failure.failed) && checkpoint_try_file_list (&self->pages)) {
+        cache_meter_update (&self->meter, self->env, self->meter.figures.size_bytes);
+        checkpoint_release_file_list (&self->pages);
+    }
     return self->meter.figures;
 }
 
@@ -428,7 +431,8 @@ static int s_environment_open (bdb_t *self, store_options_t *options)
                                  .hurried = &self->base.hurried,
                                  .log_bytes = options->checkpoint_bytes ? options->checkpoint_bytes
                                                                         : CHECKPOINT_BYTES,
-                                 .claim = PTHREAD_MUTEX_INITIALIZER};
+                                 .claim = PTHREAD_MUTEX_INITIALIZER,
+                                 .file_list = PTHREAD_MUTEX_INITIALIZER};
     self->space = (space_t){.env = self->env, .folder = self->folder, .databases = self->databases};
     self->space.sharers = options->sharers;
     self->env->app_private = self;

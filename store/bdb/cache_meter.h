@@ -18,7 +18,8 @@ typedef struct {
     uint64_t misses;
 } cache_meter_t;
 
-/*  After an error of Berkeley DB, the figures stay as they were. */
+/*  After an error of Berkeley DB, the figures stay as they were. It needs the list of cached files
+ *  (checkpoint_try_file_list). */
 void cache_meter_update (cache_meter_t *self, DB_ENV *env, uint64_t size_bytes);
 
 #endif

@@ -37,7 +37,7 @@
 /*  This thread's running checkpoint. `pause_us` distinguishes the pauses between slices from
  *  Berkeley DB's other pauses, in which it holds locks. */
 static _Thread_local struct {
-    const checkpoint_t *checkpoint;
+    checkpoint_t *checkpoint;
     unsigned long pause_us;
     uint32_t slice_pages; /* of the next slice */
     uint64_t pages;       /* written so far */
@@ -113,6 +113,16 @@ void checkpoint_release (checkpoint_t *self)
     pthread_mutex_unlock (&self->claim);
 }
 
+bool checkpoint_try_file_list (checkpoint_t *self)
+{
+    return pthread_mutex_trylock (&self->file_list) == 0;
+}
+
+void checkpoint_release_file_list (checkpoint_t *self)
+{
+    pthread_mutex_unlock (&self->file_list);
+}
+
 int checkpoint_stall (checkpoint_t *self, uint64_t written)
 {
     uint64_t steps = (written - self->paced) / STALL_STEP_BYTES, logged = 0;
@@ -154,25 +164,38 @@ static int s_set_pace (bool *late)
     return error;
 }
 
-int checkpoint_pause (unsigned long seconds, unsigned long us)
+static void s_sleep (unsigned long seconds, unsigned long us)
 {
     const struct timespec pause = {.tv_sec = (time_t) seconds, .tv_nsec = (long) us * 1000};
-    bool between = s_running.checkpoint && us == s_running.pause_us;
-    bool late = false;
-    if (between && *s_running.checkpoint->hurried)
-        return 0;
-    if (between && !s_running.error)
-        s_running.error = s_set_pace (&late);
     if (seconds == 0 && us == 0)
         sched_yield ();
-    else if (!late)
+    else
         nanosleep (&pause, NULL);
-    if (!between)
-        return 0;
+}
+
+static void s_between_slices (void)
+{
+    bool late = false;
+    if (!s_running.error)
+        s_running.error = s_set_pace (&late);
+    if (!late)
+        s_sleep (0, s_running.pause_us);
     if (!s_running.error)
         s_running.error = s_begin_to_write ();
     if (!s_running.error)
         s_running.error = s_flush_log (s_running.checkpoint->env, late ? 1 : FLUSHES_MAX);
+}
+
+int checkpoint_pause (unsigned long seconds, unsigned long us)
+{
+    checkpoint_t *self = s_running.checkpoint;
+    if (!self || us != s_running.pause_us)
+        s_sleep (seconds, us);
+    else if (!*self->hurried) {
+        checkpoint_release_file_list (self);
+        s_between_slices ();
+        pthread_mutex_lock (&self->file_list);
+    }
     return 0;
 }
 
@@ -195,13 +218,14 @@ static db_timeout_t s_pause_us (const checkpoint_t *self, uint64_t now_us)
     return (db_timeout_t) (pause_us < PAUSE_US_MAX ? pause_us : PAUSE_US_MAX) | 1;
 }
 
-static void s_begin (const checkpoint_t *self)
+static void s_begin (checkpoint_t *self)
 {
     assert (self->count <= FILES_MAX);
     for (size_t i = 0; i < self->count; i++) {
         s_running.files[i] = folder_open (self->folder, self->files[i], O_RDONLY);
     }
     s_running.checkpoint = self;
+    pthread_mutex_lock (&self->file_list);
 }
 
 static void s_end (void)
@@ -209,6 +233,7 @@ static void s_end (void)
     for (size_t i = 0; i < s_running.checkpoint->count; i++)
         if (s_running.files[i] >= 0)
             close (s_running.files[i]);
+    checkpoint_release_file_list (s_running.checkpoint);
     s_running.checkpoint = NULL;
 }
 

@@ -34,6 +34,7 @@ typedef struct {
     uint64_t paced;                 /* `written`, when checkpoint_stall last measured the log */
     pthread_mutex_t claim;          /* checkpoint_claim; the caller initializes it */
     _Atomic bool claimed_by_backup; /* the claim is a backup's, and may last for hours */
+    pthread_mutex_t file_list;      /* checkpoint_try_file_list; the caller initializes it */
     _Atomic bool wanted;            /* a page is whole only in memory: the next checkpoint is due */
 } checkpoint_t;
 
@@ -52,6 +53,13 @@ void checkpoint_attend (checkpoint_t *self);
  *  With `wait`, waits for any of them but a backup. False if they are taken. */
 bool checkpoint_claim (checkpoint_t *self, bool wait);
 void checkpoint_release (checkpoint_t *self);
+
+/*  Berkeley DB locks its list of cached files while a checkpoint syncs them, which can take seconds.
+ *  The cache's statistics need that lock, and so does each open or close of a cached file. So the
+ *  replica's thread makes such calls only with the claim, or between these two functions. The first
+ *  returns false if the call might have to wait, and true during the pauses of a checkpoint. */
+bool checkpoint_try_file_list (checkpoint_t *self);
+void checkpoint_release_file_list (checkpoint_t *self);
 
 /*  Writes and syncs all dirty pages. With `hurry`, pauses are minimal. Returns 0 or an error. */
 int checkpoint_make (checkpoint_t *self, bool hurry);

@@ -494,9 +494,10 @@ int repack_slice (repack_t **self_p, const repack_source_t *source, store_compac
         s_give_up (self, job);
     else if (self->step == STEP_COPY)
         error = s_copy_slice (self, job, source->readers);
-    else if (self->step == STEP_EVICT)
+    else if (self->step == STEP_EVICT && checkpoint_try_file_list (source->pages)) {
         s_evict_slice (self);
-    else if (self->step == STEP_CUT)
+        checkpoint_release_file_list (source->pages);
+    } else if (self->step == STEP_CUT)
         s_cut_slice (self);
     else if (self->step == STEP_JOIN || self->step == STEP_MOVE)
         error = s_in_place_slice (self, job);

@@ -6,6 +6,7 @@
 #include <pthread.h>
 #include <sched.h>
 #include <stdatomic.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -23,13 +24,13 @@ static atomic_size_t s_wrong;             /* calls that would wait, or take the 
 static atomic_size_t s_locked;            /* flushes of the log that kept the replica from a page */
 static bool s_between;                    /* two slices, as far as the checkpointer knows */
 
-static bool s_is_log (int file)
+static bool s_is_named (int file, const char *part)
 {
     char link[64], path[FOLDER_PATH_BYTES * 2];
     snprintf (link, sizeof link, "/proc/self/fd/%d", file);
     ssize_t size = readlink (link, path, sizeof path - 1);
     path[size > 0 ? size : 0] = '\0';
-    return strstr (path, "/log.") != NULL;
+    return strstr (path, part) != NULL;
 }
 
 /*  Has the replica change each page. Whether it could. */
@@ -60,7 +61,7 @@ static int s_sync_file_range (int file, off_t offset, off_t bytes, unsigned flag
 
 static int s_fdatasync (int file)
 {
-    if (s_checkpointer == gettid () && s_is_log (file) && s_between) {
+    if (s_checkpointer == gettid () && s_is_named (file, "/log.") && s_between) {
         s_between = false;
         s_locked += !s_change ();
     }
@@ -107,6 +108,96 @@ Test (checkpoint, the_log_is_flushed_before_pages_are_locked_for_it, .timeout = 
     cr_assert_gt (s_slices, 2);
     cr_assert_eq (s_locked, 0, "%zu of %zu slices", s_locked, s_slices);
     cr_assert_eq (s_wrong, 0);
+    store_destroy (&store);
+    folder_remove (folder);
+}
+
+/* ---- the final sync ---- */
+
+static atomic_bool s_syncing;  /* the checkpoint is in its sync of data.db */
+static atomic_bool s_released; /* that sync may end */
+
+static int s_held_fdatasync (int file)
+{
+    if (s_checkpointer == gettid () && s_is_named (file, "/data.db")) {
+        s_syncing = true;
+        uint64_t until_us = steady_clock_us () + 10 * PATIENCE_US;
+        while (!s_released && steady_clock_us () < until_us)
+            usleep (1000);
+        s_syncing = false;
+    }
+    return (int) syscall (SYS_fdatasync, file);
+}
+
+/*  Starts a checkpoint, and returns once it is held in its sync. */
+static pthread_t s_hold_sync (store_t *store)
+{
+    pthread_t thread;
+    kernel.fdatasync = s_held_fdatasync;
+    cr_assert_eq (pthread_create (&thread, NULL, s_run, store), 0);
+    while (!s_syncing)
+        usleep (1000);
+    return thread;
+}
+
+static void s_release_sync (pthread_t thread)
+{
+    void *result;
+    cr_assert (s_syncing, "a call has waited until the sync ended");
+    s_released = true;
+    cr_assert_eq (pthread_join (thread, &result), 0);
+    cr_assert_not_null (result);
+}
+
+Test (checkpoint, no_call_of_the_replica_waits_for_the_final_sync, .timeout = 120)
+{
+    char folder[FOLDER_PATH_BYTES], text[16];
+    folder_make (folder);
+    store_t *store = bdb_rig_open (folder);
+    s_write (store);
+    pthread_t thread = s_hold_sync (store);
+    cr_assert_eq (store_cache (store).size_bytes, bdb_rig_cache_bytes, "also at the first call");
+    s_write (store); /* It reads and evicts pages, and grows the log. */
+    cr_assert_neq (store_probe_hot (store, bdb_rig_key (text, 1)), STORE_FAILED);
+    store_forget_noted (store);
+    cr_assert_eq (store_afford (store, 2u << 20), STORE_OK);
+    store_spare (store);
+    cr_assert_gt (store_size (store, STORE_DATA), 0);
+    cr_assert_eq (store_flush (store), STORE_OK);
+    s_release_sync (thread);
+    cr_assert_gt (store_cache (store).misses, 0, "the figures follow again");
+    store_destroy (&store);
+    folder_remove (folder);
+}
+
+static ino_t s_data_inode (const char *folder)
+{
+    char path[FOLDER_PATH_BYTES * 2];
+    struct stat status;
+    snprintf (path, sizeof path, "%s/data.db", folder);
+    cr_assert_eq (stat (path, &status), 0);
+    return status.st_ino;
+}
+
+Test (checkpoint, a_compaction_closes_its_old_file_after_the_final_sync, .timeout = 120)
+{
+    char folder[FOLDER_PATH_BYTES];
+    store_compaction_t job = {.database = STORE_DATA};
+    folder_make (folder);
+    store_t *store = bdb_rig_open (folder);
+    s_write (store);
+    for (ino_t old = s_data_inode (folder); s_data_inode (folder) == old;)
+        cr_assert_eq (bdb_rig_compact (store, &job), STORE_OK);
+    s_write (store);
+    pthread_t thread = s_hold_sync (store);
+    for (int i = 0; i < 100; i++) {
+        cr_assert_eq (bdb_rig_compact (store, &job), STORE_OK);
+        cr_assert (!job.ended && job.pause_us > 0, "slice %d does not yield to the sync", i);
+    }
+    s_release_sync (thread);
+    while (!job.ended)
+        cr_assert_eq (bdb_rig_compact (store, &job), STORE_OK);
+    cr_assert_eq (job.status, STATUS_OK);
     store_destroy (&store);
     folder_remove (folder);
 }
