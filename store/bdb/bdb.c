@@ -337,6 +337,7 @@ static int s_checkpoint (store_t *base, bool force, bool *done)
     uint64_t logged, log, older, free_bytes = folder_free_share (self->folder, self->space.sharers);
     uint64_t max = reserve_log_bytes (self->pages.log_bytes, free_bytes);
     int error = s_check_names (self);
+    error = error ? error : page_cache_watch_write_out (&self->watch);
     error = error ? error : checkpoint_logged (&self->pages, &logged);
     error = error ? error : log_files_measure (self->env, self->folder, &log, &older);
     int rc = error ? failure_set (&self->failure, "checking the files", error) : STORE_OK;

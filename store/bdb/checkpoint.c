@@ -21,7 +21,9 @@
 #define SLICE_PAGES_MAX 4096u
 #define PAUSE_US_MIN 1000u
 #define PAUSE_US_MAX 50000u
-#define SPREAD_US_MAX 5000000u
+#define SPREAD_PERCENT 70u /* of the time since the last checkpoint began */
+/* Purges ask for a checkpoint after 20 s, and need its end within 20 s more (aging.h). */
+#define SPREAD_US_MAX 14000000u
 
 /* After a slower flush, much new log may be waiting, so the flush is repeated. */
 #define QUICK_US 5000u
@@ -99,12 +101,16 @@ void checkpoint_attend (checkpoint_t *self)
 bool checkpoint_claim (checkpoint_t *self, bool wait)
 {
     const struct timespec pause = {.tv_nsec = PAUSE_US_MIN * 1000L};
-    while (pthread_mutex_trylock (&self->claim) != 0) {
-        if (!wait || self->claimed_by_backup)
-            return false;
+    bool taken = pthread_mutex_trylock (&self->claim) == 0;
+    if (taken || !wait)
+        return taken;
+    self->waiters++;
+    while (!taken && !self->claimed_by_backup) {
         nanosleep (&pause, NULL);
+        taken = pthread_mutex_trylock (&self->claim) == 0;
     }
-    return true;
+    self->waiters--;
+    return taken;
 }
 
 void checkpoint_release (checkpoint_t *self)
@@ -142,12 +148,12 @@ int checkpoint_stall (checkpoint_t *self, uint64_t written)
 }
 
 /*  Counts the written slice and sizes the next one. Sets `late` if the log has used more of its
- *  allowance than the share of pages written, or if writes stall. The pauses alone take half an
- *  interval, so the allowance is larger than that. Returns 0 or an error. */
+ *  allowance than the share of pages written, or if writes stall. The pauses alone take
+ *  SPREAD_PERCENT of an interval, so the allowance is larger than that. Returns 0 or an error. */
 static int s_set_pace (bool *late)
 {
     const checkpoint_t *self = s_running.checkpoint;
-    uint64_t logged = 0, max = self->log_bytes / 4 * 3 + 1;
+    uint64_t logged = 0, max = self->log_bytes / 8 * 7 + 1;
     int error = checkpoint_logged (self, &logged);
     s_running.pages += s_running.slice_pages;
     *late = logged * s_running.pages_max > s_running.pages * max ||
@@ -191,7 +197,7 @@ int checkpoint_pause (unsigned long seconds, unsigned long us)
     checkpoint_t *self = s_running.checkpoint;
     if (!self || us != s_running.pause_us)
         s_sleep (seconds, us);
-    else if (!*self->hurried) {
+    else if (!*self->hurried && self->waiters == 0) {
         checkpoint_release_file_list (self);
         s_between_slices ();
         pthread_mutex_lock (&self->file_list);
@@ -199,12 +205,12 @@ int checkpoint_pause (unsigned long seconds, unsigned long us)
     return 0;
 }
 
-/*  The pause after each slice that spreads the checkpoint over half an interval. The number is odd,
- *  unlike those of Berkeley DB's other pauses. */
+/*  The pause after each slice that spreads the checkpoint over most of an interval. The number is
+ *  odd, unlike those of Berkeley DB's other pauses. */
 static db_timeout_t s_pause_us (const checkpoint_t *self, uint64_t now_us)
 {
     DB_MPOOL_STAT *cache;
-    uint64_t spread_us = (now_us - self->began_us) / 2, pause_us = PAUSE_US_MIN;
+    uint64_t spread_us = (now_us - self->began_us) / 100 * SPREAD_PERCENT, pause_us = PAUSE_US_MIN;
     if (spread_us > SPREAD_US_MAX)
         spread_us = SPREAD_US_MAX;
     s_running.pages_max = 0;

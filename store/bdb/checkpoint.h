@@ -1,8 +1,8 @@
 /*  checkpoint.h - a paced checkpoint, and the write stall that bounds the log.
  *
  *  A checkpoint writes tens of megabytes, and all replicas make theirs at about the same time.
- *  Written at once, those would delay each flush of the log. So a checkpoint is spread over half
- *  the time until the next one, in slices of a few pages. Two things precede each slice:
+ *  Written at once, those would delay each flush of the log. So a checkpoint is spread over most
+ *  of the time until the next one, in slices of a few pages. Two things precede each slice:
  *  - The kernel starts to write the previous slice, so the final sync has little to do. That sync
  *    reports later errors, since Linux 4.13 reports them to each open file (errseq).
  *  - The log is flushed. Otherwise Berkeley DB flushes it with a page locked, and the replica's
@@ -34,6 +34,7 @@ typedef struct {
     uint64_t paced;                 /* `written`, when checkpoint_stall last measured the log */
     pthread_mutex_t claim;          /* checkpoint_claim; the caller initializes it */
     _Atomic bool claimed_by_backup; /* the claim is a backup's, and may last for hours */
+    _Atomic unsigned waiters;       /* for the claim; a checkpoint then makes no pauses */
     pthread_mutex_t file_list;      /* checkpoint_try_file_list; the caller initializes it */
     _Atomic bool wanted;            /* a page is whole only in memory: the next checkpoint is due */
 } checkpoint_t;
@@ -50,7 +51,8 @@ int checkpoint_logged (const checkpoint_t *self, uint64_t *bytes);
 void checkpoint_attend (checkpoint_t *self);
 
 /*  Takes the files for a checkpoint, a backup or a step of a compaction, which exclude each other.
- *  With `wait`, waits for any of them but a backup. False if they are taken. */
+ *  With `wait`, waits for any of them but a backup, and a checkpoint then makes no pauses.
+ *  False if they are taken. */
 bool checkpoint_claim (checkpoint_t *self, bool wait);
 void checkpoint_release (checkpoint_t *self);
 

@@ -46,6 +46,10 @@ int page_cache_watch_open (page_cache_watch_t *self, const char *folder, store_d
 /*  Returns the store's first I/O error (io_error.h), which may be a write-back that has failed
  *  since the last check. It does not wait for the disk. */
 int page_cache_watch_check (page_cache_watch_t *self);
+/*  Starts the write-back of the pages that Berkeley DB has evicted, and does not wait for it. They
+ *  would otherwise gather in the kernel, and reach the disk all at once with the next checkpoint.
+ *  The caller has claimed the files (checkpoint.h), so that none is replaced meanwhile. */
+int page_cache_watch_write_out (const page_cache_watch_t *self);
 void page_cache_watch_clear (page_cache_watch_t *self);
 
 #endif

@@ -2,6 +2,7 @@
 #include "bdb_rig.h"
 #include "kernel.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
 #include <sched.h>
@@ -16,6 +17,7 @@
 #define RECORDS 1200
 
 #define PATIENCE_US 3000000u /* for a replica that waits for nobody */
+#define POLL_US 1000u        /* between two looks at what another thread does */
 
 static atomic_int s_checkpointer;         /* the kernel's id of the thread */
 static atomic_size_t s_wanted, s_written; /* rounds in which the replica changes each page */
@@ -123,7 +125,7 @@ static int s_held_fdatasync (int file)
         s_syncing = true;
         uint64_t until_us = steady_clock_us () + 10 * PATIENCE_US;
         while (!s_released && steady_clock_us () < until_us)
-            usleep (1000);
+            usleep (POLL_US);
         s_syncing = false;
     }
     return (int) syscall (SYS_fdatasync, file);
@@ -136,7 +138,7 @@ static pthread_t s_hold_sync (store_t *store)
     kernel.fdatasync = s_held_fdatasync;
     cr_assert_eq (pthread_create (&thread, NULL, s_run, store), 0);
     while (!s_syncing)
-        usleep (1000);
+        usleep (POLL_US);
     return thread;
 }
 
@@ -199,6 +201,105 @@ Test (checkpoint, a_compaction_closes_its_old_file_after_the_final_sync, .timeou
         cr_assert_eq (bdb_rig_compact (store, &job), STORE_OK);
     cr_assert_eq (job.status, STATUS_OK);
     store_destroy (&store);
+    folder_remove (folder);
+}
+
+/* ---- even writes ---- */
+
+static atomic_size_t s_write_outs; /* of data.db */
+static atomic_size_t s_pauses;     /* of the checkpointer, between two slices */
+static atomic_bool s_replica_waits;
+
+static int s_count_write_out (int file, off_t offset, off_t bytes, unsigned flags)
+{
+    s_write_outs += flags == SYNC_FILE_RANGE_WRITE && offset == 0 && bytes == 0 &&
+                    s_is_named (file, "/data.db");
+    return 0;
+}
+
+static int s_fail_write_out (int file, off_t offset, off_t bytes, unsigned flags)
+{
+    (void) file, (void) offset, (void) bytes, (void) flags;
+    errno = EIO;
+    return -1;
+}
+
+Test (checkpoint, evicted_pages_are_written_out_between_checkpoints)
+{
+    char folder[FOLDER_PATH_BYTES];
+    bool done = true;
+    folder_make (folder);
+    store_t *store = bdb_rig_open (folder);
+    s_write (store);
+    kernel.sync_file_range = s_count_write_out;
+    cr_assert_eq (store_checkpoint (store, false, &done), STORE_OK);
+    cr_assert_not (done);
+    cr_assert_eq (s_write_outs, 1);
+    kernel.sync_file_range = s_fail_write_out;
+    cr_assert_eq (store_checkpoint (store, false, &done), STORE_FAILED, "an error is final");
+    kernel = (kernel_t){0};
+    store_destroy (&store);
+    folder_remove (folder);
+}
+
+/*  The checkpointer's first pause lasts until the replica waits. */
+static int s_count_pause (const struct timespec *pause)
+{
+    (void) pause;
+    if (s_checkpointer != gettid ())
+        s_replica_waits = true;
+    else if (s_pauses++ == 0)
+        while (!s_replica_waits)
+            usleep (POLL_US);
+    return usleep (POLL_US);
+}
+
+static void *s_make (void *argument)
+{
+    s_checkpointer = gettid ();
+    cr_assert (checkpoint_claim (argument, false));
+    cr_assert_eq (checkpoint_make (argument, false), 0);
+    checkpoint_release (argument);
+    return NULL;
+}
+
+Test (checkpoint, it_makes_no_pauses_while_the_replica_waits_for_room, .timeout = 60)
+{
+    char folder[FOLDER_PATH_BYTES];
+    const _Atomic bool hurried = false;
+    checkpoint_t checkpoint = {.hurried = &hurried,
+                               .log_bytes = 1u << 30,
+                               .claim = PTHREAD_MUTEX_INITIALIZER,
+                               .file_list = PTHREAD_MUTEX_INITIALIZER};
+    DB_MPOOLFILE *pages;
+    pthread_t thread;
+    folder_make (folder);
+    db_env_set_func_yield (checkpoint_pause);
+    cr_assert_eq (db_env_create (&checkpoint.env, 0), 0);
+    DB_ENV *env = checkpoint.env;
+    cr_assert_eq (env->set_cachesize (env, 0, 8u << 20, 1), 0);
+    uint32_t flags = DB_CREATE | DB_PRIVATE | DB_THREAD | DB_INIT_LOG | DB_INIT_MPOOL | DB_INIT_TXN;
+    cr_assert_eq (env->open (env, folder, flags, 0), 0);
+    cr_assert_eq (env->memp_fcreate (env, &pages, 0), 0);
+    cr_assert_eq (pages->set_lsn_offset (pages, 0), 0); /* Checkpoints skip other files. */
+    cr_assert_eq (pages->open (pages, "pages", DB_CREATE, 0600, 4096), 0);
+    for (int i = 0; i < 1000; i++) {
+        db_pgno_t number;
+        void *page;
+        cr_assert_eq (pages->get (pages, &number, NULL, DB_MPOOL_NEW, &page), 0);
+        cr_assert_eq (pages->put (pages, page, DB_PRIORITY_UNCHANGED, 0), 0);
+    }
+    cr_assert_eq (checkpoint_open (&checkpoint), 0);
+    kernel.nanosleep = s_count_pause;
+    cr_assert_eq (pthread_create (&thread, NULL, s_make, &checkpoint), 0);
+    while (s_pauses == 0)
+        usleep (POLL_US);
+    cr_assert (checkpoint_claim (&checkpoint, true));
+    cr_assert_eq (pthread_join (thread, NULL), 0);
+    cr_assert_eq (s_pauses, 1);
+    kernel = (kernel_t){0};
+    cr_assert_eq (pages->close (pages, 0), 0);
+    cr_assert_eq (env->close (env, 0), 0);
     folder_remove (folder);
 }
 
