@@ -36,6 +36,15 @@ EXTRA_PROGRAMS += %D%/churn_load
 %C%_churn_load_SOURCES = %D%/churn_load.c %D%/stream.c %D%/stream.h
 %C%_churn_load_LDADD = libmessages.a
 CLEANFILES += %D%/churn_load$(EXEEXT)
+EXTRA_PROGRAMS += %D%/tail_load
+%C%_tail_load_SOURCES = \
+	%D%/protocol.h \
+	%D%/protocol_etcd.c \
+	%D%/protocol_text.c \
+	%D%/stream.c %D%/stream.h \
+	%D%/tail_load.c
+%C%_tail_load_LDADD = libcore.a libmessages.a -lm
+CLEANFILES += %D%/tail_load$(EXEEXT)
 EXTRA_PROGRAMS += %D%/stalls
 CLEANFILES += %D%/stalls$(EXEEXT)
 EXTRA_PROGRAMS += %D%/space
@@ -72,6 +81,11 @@ EXTRA_DIST += \
 	%D%/peak_pages.py \
 	%D%/peers.py \
 	%D%/tables.py \
+	%D%/tail.py \
+	%D%/tail_paper.py \
+	%D%/tail_report.py \
+	%D%/tail_rows.py \
+	%D%/tail_stores.py \
 	%D%/through_kill.py \
 	%D%/plots.py \
 	%D%/pump.py \
@@ -143,6 +157,12 @@ bench.journaled = $(bench_python) $(srcdir)/%D%/journaled.py $(bench_command)
 bench.journaled.needs = all $(bench_program) %D%/slow_disk$(EXEEXT)
 bench.disk_writes = $(bench_python) $(srcdir)/%D%/disk_writes.py
 bench.disk_writes.needs = all %D%/slow_disk$(EXEEXT)
+
+# The 99.9th percentile through each kind of background work, on such disks with a quota of requests.
+# ROWS=backlog runs one row, and WRITE=1 puts the tables on the page of benchmarks. Needs root.
+CLEANFILES += bench-tail.svg
+bench.tail = $(bench_python) $(srcdir)/%D%/tail.py
+bench.tail.needs = all %D%/slow_disk$(EXEEXT) %D%/tail_load$(EXEEXT)
 
 # Open loops beyond the capacity, a burst, and the rate while a node is killed. WRITE=1 puts the table
 # and the plot on the page of benchmarks.

@@ -28,15 +28,16 @@ def version(program):
 
 
 class Rig(contextlib.ExitStack):
-    """A cluster of `size` nodes, and its gateway."""
+    """A cluster of `size` nodes, and its gateway. `folders` are their data folders, and `options` those of harness.Node."""
 
-    def __init__(self, program, size=3, settings=None):
+    def __init__(self, program, size=3, settings=None, folders=(), **options):
         super().__init__()
         self.prefixes = ("key%02d" % number for number in itertools.count())
         quorum = size // 2 + 1
-        self.cluster = self.enter_context(Cluster(0, start=False, n=size, r=quorum, w=quorum, settings={**DEFAULTS, **(settings or {})}))
-        for _ in range(size):
-            self.cluster.add().program = str(program)
+        self.cluster = self.enter_context(Cluster(0, start=False, n=size, r=quorum, w=quorum, settings={**DEFAULTS, **(settings or {})},
+                                                  **options))
+        for number in range(size):
+            self.cluster.add(settings={"node/data": str(folders[number])} if folders else {}).program = str(program)
         self.cluster.set_seeds()
         self.cluster.start()
         self.nodes = self.cluster.nodes

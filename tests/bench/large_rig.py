@@ -143,6 +143,10 @@ class Disk:
         self.latency_us = microseconds
         self.writes()
 
+    def quota(self, requests: int) -> None:
+        """Limits the requests a second; 0: no limit."""
+        self.command(f"quota {requests}")
+
     def writes(self) -> int:
         """The requests to write so far."""
         return self.command(str(self.latency_us))

@@ -5,7 +5,7 @@
  *  It mounts itself over FILE, by the kernel's FUSE protocol. A loop device with direct I/O on that
  *  file is then a block device with latency, like a cloud volume. The delay lies below the page
  *  cache, so it is the same for threads, readahead and io_uring, and for any program. All transfers
- *  share 500 MB/s.
+ *  share 500 MB/s. A quota can limit the requests a second, as that of a cloud volume does.
  *
  *  Each line of standard input is a command (s_take_command). The answer comes once it holds, and
  *  is the number of writes so far. The program ends with its standard input.
@@ -32,6 +32,8 @@
 #define CACHED_COUNT 65536u       /* writes; a full cache is emptied */
 #define BYTE_NS 2u
 #define SECOND_NS 1000000000u
+#define QUOTA_BYTES (256u << 10) /* A larger request counts as several. */
+#define QUOTA_SAVED_NS SECOND_NS /* Unused quota is saved for so long. */
 
 typedef struct {
     uint64_t due_ns;
@@ -53,6 +55,8 @@ typedef struct {
     uint8_t *bytes;
     uint64_t size;
     uint64_t latency_ns;
+    uint64_t request_ns;       /* a second, divided by the quota; 0: there is no quota */
+    uint64_t quota_ns;         /* when the quota has paid for all requests so far */
     uint64_t free_ns;          /* when all transfers so far have ended */
     job_t jobs[WAITING_COUNT]; /* a ring, in the order of arrival */
     uint64_t first, end;
@@ -136,6 +140,20 @@ static int s_flush (disk_t *self)
 
 /* ---- requests ---- */
 
+static uint64_t s_later (uint64_t one_ns, uint64_t other_ns)
+{
+    return one_ns > other_ns ? one_ns : other_ns;
+}
+
+/*  Charges a request that arrives now, and returns when the quota lets it begin. */
+static uint64_t s_admit (disk_t *self, uint32_t size)
+{
+    uint64_t now_ns = s_now_ns (), requests = (size + QUOTA_BYTES - 1) / QUOTA_BYTES;
+    self->quota_ns =
+        s_later (self->quota_ns, now_ns - QUOTA_SAVED_NS) + requests * self->request_ns;
+    return s_later (self->quota_ns, now_ns);
+}
+
 /*  `data`: of a write; NULL for a read. */
 static void s_begin (disk_t *self, job_t job, const void *data)
 {
@@ -152,9 +170,8 @@ static void s_begin (disk_t *self, job_t job, const void *data)
         memcpy (self->bytes + job.offset, data, job.size);
     if (self->end - self->first == WAITING_COUNT)
         s_finish_first (self);
-    uint64_t now_ns = s_now_ns ();
     self->free_ns =
-        (self->free_ns > now_ns ? self->free_ns : now_ns) + (uint64_t) job.size * BYTE_NS;
+        s_later (self->free_ns, s_admit (self, job.size)) + (uint64_t) job.size * BYTE_NS;
     job.due_ns = self->free_ns + self->latency_ns;
     job.write = data != NULL;
     self->writes += job.write;
@@ -219,6 +236,8 @@ static void s_plan_cut (disk_t *self, char *text)
  *               cuts the power in place of that flush from now on; 0: at once. Each piece of BYTES
  *               in the cache stays by that chance. All further requests fail
  *      on       brings the power back
+ *      quota NUMBER
+ *               limits the reads and writes a second; 0: no limit. Flushes are free
  *      reject FROM TO
  *               fails the writes that begin between these offsets, until the next such command */
 static bool s_take_command (disk_t *self)
@@ -234,6 +253,9 @@ static bool s_take_command (disk_t *self)
         char *rest;
         self->rejected_from = strtoull (line + 7, &rest, 10);
         self->rejected_to = strtoull (rest, NULL, 10);
+    } else if (strncmp (line, "quota ", 6) == 0) {
+        uint64_t requests = strtoull (line + 6, NULL, 10);
+        self->request_ns = requests > 0 ? SECOND_NS / requests : 0;
     } else if (strcmp (line, "on\n") == 0)
         self->off = false;
     else

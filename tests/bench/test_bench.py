@@ -123,7 +123,7 @@ class Bench(harness.Case):
             variables = dict(word.split("=", 1) for word in given)
             commands.setdefault(variables.get("OF", "loads"), {}).update(variables)
         self.assertGreater(len(commands), 8)
-        for name in "large", "journaled":  # they need root, and mount disks
+        for name in "large", "journaled", "tail":  # they need root, and mount disks
             del commands[name]
         if not os.path.exists("/usr/bin/redis-server"):
             del commands["shop"]  # test_peers reports that
@@ -156,6 +156,25 @@ class Bench(harness.Case):
                               capture_output=True, text=True, timeout=120)
         self.assertEqual(done.returncode, 1, done.stderr)
         self.assertRegex(done.stderr, "^make bench OF=large needs:\n- fio, db_bench.*tools/install large")
+        self.assert_nothing_left()
+
+    def test_tail(self):
+        """The rows that need no purge, which would take minutes."""
+        if os.geteuid() != 0:
+            self.skipTest("it needs root, to mount disks")
+        small = {"ROWS": "steady scrub backup hints join buffered paper", "KEYS": "500", "RATE": "100", "RUN_SECONDS": "2",
+                 "CHECKPOINTS": "0", "WARM_SECONDS": "0", "PEERS": "redis" * os.path.exists("/usr/bin/redis-server")}
+        done = subprocess.run(["make", "-s", "-C", BUILD, "bench", "OF=tail"], env=dict(os.environ, TMPDIR=self.temporary, **small),
+                              capture_output=True, text=True, timeout=600)
+        if "make bench OF=tail needs:" in done.stderr:
+            self.skipTest(done.stderr)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        figures = r" \| Cartwheel [\d.]+( \| [\d,.]+){13} \| "
+        for row in ("a steady load" + figures, "a node returns" + figures + r"[1-9]\d* hints in",
+                    "a node joins" + figures + r"[1-9]\d* keys moved in", r"more than one version .* \| [\d.]+ % \|\n"):
+            self.assertRegex(done.stdout, row)
+        self.assertEqual(len(xml.dom.minidom.parse(os.path.join(BUILD, "bench-tail.svg")).getElementsByTagName("polyline")),
+                         2 * (6 + bool(small["PEERS"])))
         self.assert_nothing_left()
 
     def test_end_in_the_middle(self):
