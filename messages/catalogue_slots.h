@@ -110,7 +110,8 @@
     L (region_lag, doubts, LIMIT_MEMBERS_COUNT) \
     F (U64, version, 0, UINT64_MAX) /* of the ring that `doubts` follows */ \
     F (U64, orphans_us, 0, UINT64_MAX) /* since when owners may lack records (cleanup.h), or 0 */ \
-    F (U64, unsent, 0, UINT64_MAX) /* cleanup_t.unsent */
+    F (U64, unsent, 0, UINT64_MAX) /* cleanup_t.unsent */ \
+    F (BOOL, purges_busy, 0, 1) /* purge_pace_is_busy */
 
 /* ---- purges (actors/antientropy/purge.h): an owner -> replicas ---- */
 
@@ -150,7 +151,8 @@
     F (BIN, after, 0, LIMIT_KEY_BYTES) /* of the last reply; empty: from its beginning */ \
     F (BIN, busy, 0, LIMIT_PARTITIONS_COUNT / 8) /* a bit for each partition with a purge in steps */ \
     F (U32, more, 0, LIMIT_PURGE_BATCHES) /* So many further replies may follow the first. */ \
-    F (U32, until, 0, UINT32_MAX)         /* Further replies go up to this partition. */
+    F (U32, until, 0, UINT32_MAX)         /* Further replies go up to this partition. */ \
+    F (U32, keys, 0, UINT32_MAX)          /* None follows after so many keys; 0: no limit. */
 
 #define FIELDS_list_tombstones_reply(F, L, R)                                            \
     F (U64, request, 0, UINT64_MAX)                                                      \
@@ -162,7 +164,10 @@
     F (U32, looked, 0, UINT32_MAX) /* at so many records */                          \
     F (BOOL, goes_on, 0, 1)        /* another reply follows */                           \
     F (BOOL, by_age, 0, 1)         /* unused since 0.9.0 */                              \
-    F (U64, promise_us, 0, LIMIT_PROMISE_US) /* for the `purge` */
+    F (U64, promise_us, 0, LIMIT_PROMISE_US) /* for the `purge` */ \
+    /* The purges since the start, and those that the records will need; 0: not known yet. */ \
+    F (U64, needed, 0, UINT64_MAX) \
+    F (BOOL, disk_low, 0, 1) /* The node is short of space. */
 
 /* ---- slots on the move (actors/gossip/moves/transfers.h) ---- */
 

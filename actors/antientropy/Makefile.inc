@@ -7,6 +7,7 @@ libcore_a_SOURCES += \
 	%D%/key_repair.c %D%/key_repair.h \
 	%D%/pair.c %D%/pair.h \
 	%D%/purge.c %D%/purge.h \
+	%D%/purge_pace.c %D%/purge_pace.h \
 	%D%/purge_pass.c %D%/purge_pass.h \
 	%D%/rebuild.c %D%/rebuild.h \
 	%D%/roots.c %D%/roots.h \

@@ -402,8 +402,10 @@ static void s_allowance (antientropy_t *self, const event_t *event, effects_t *e
     if (self->exchanges_paused)
         s_forget_waiting (self, event->now_us);
     purge_pause (&self->purges, self->exchanges_paused && !allowance->yields);
-    if (self->ring != NULL)
-        s_review (self, event, effects);
+    if (self->ring == NULL)
+        return;
+    purge_pace_allow (&self->purges.pace, allowance, self->ring, event->now_us);
+    s_review (self, event, effects);
 }
 
 /*  The side that sent an answer in a comparison with `peer`; SIDES: neither. Node 0 is this
@@ -498,6 +500,7 @@ static void s_progress (antientropy_t *self, const event_t *event, effects_t *ef
     message_t *message = message_new (MESSAGE_repair_progress);
     message->repair_progress.exchanges = self->exchanges;
     message->repair_progress.repairs = self->repairs;
+    message->repair_progress.purges_busy = purge_pace_is_busy (&self->purges.pace, event->now_us);
     schedule_report (&self->schedule, &message->repair_progress);
     cleanup_report (&self->cleanup, &message->repair_progress);
     rebuild_report (&self->rebuild, &message->repair_progress.slots);

@@ -61,6 +61,7 @@ struct purge_batch {
     purge_entry_t *entries; /* owned, and their keys */
     bool *unopposed;        /* for each tombstone: no node has objected in this phase */
     size_t count;
+    size_t charged; /* keys that the pace gets back, unless they reach REMOVES */
     size_t bytes;
     asked_t *nodes; /* owned */
     size_t nodes_count;
@@ -97,6 +98,7 @@ static void s_drop_entry (purges_t *self, purge_batch_t *batch, size_t index)
 static void s_destroy (purges_t *self, size_t index)
 {
     purge_batch_t *batch = self->batches[index];
+    purge_pace_refund (&self->pace, batch->charged);
     for (size_t i = 0; i < batch->count; i++)
         s_drop_entry (self, batch, i);
     assert (batch->bytes == 0);
@@ -303,6 +305,11 @@ static void s_begin (purges_t *self, purge_batch_t *batch, batch_phase_t phase, 
         batch->unopposed[i] = true;
     if (phase == BATCH_WAITS)
         return;
+    if (phase == BATCH_REMOVES) {
+        assert (batch->charged >= batch->count);
+        purge_pace_refund (&self->pace, batch->charged - batch->count);
+        batch->charged = 0;
+    }
     s_list_nodes (batch, env->ring);
     if (batch->nodes_count == 0) {
         s_begin (self, batch, BATCH_FINISHES, env);
@@ -551,6 +558,8 @@ static void s_begin_batch (purges_t *self, list_tombstones_reply_t *reply, bool 
         batch->bytes += s_bytes (own);
     }
     self->bytes += batch->bytes;
+    batch->charged = batch->count;
+    purge_pace_charge (&self->pace, batch->count, env->now_us);
     for (uint8_t slot = 0; slot < ring_identity (env->ring)->n; slot++)
         batch->versions[slot] = ring_slot (env->ring, batch->partition, slot)->version;
     self->batches = memory_resize (self->batches, self->count + 1, sizeof (purge_batch_t *));
@@ -569,6 +578,7 @@ void purge_found (purges_t *self, list_tombstones_reply_t *reply, repair_env_t *
 {
     if (!purge_pass_take (&self->pass, reply, env->now_us))
         return;
+    purge_pace_hear (&self->pace, reply, env->ring, env->now_us);
     if (reply->entries.count == 0)
         return;
     self->found = true;
@@ -583,11 +593,14 @@ static void s_search (purges_t *self, repair_env_t *env)
 {
     size_t room = s_room (self, true);
     uint64_t number = self->pass.number;
-    if (room == 0 || !purge_pass_is_due (&self->pass, env))
+    uint32_t keys = purge_pace_keys (&self->pace, env->now_us);
+    if (room == 0 || keys == 0 || !purge_pass_is_due (&self->pass, env))
         return;
-    if (self->pass.number != number)
+    if (self->pass.number != number) {
         self->found = self->count > 0;
-    purge_pass_ask (&self->pass, (uint32_t) room,
+        purge_pace_follow (&self->pace, env->ring);
+    }
+    purge_pass_ask (&self->pass, (uint32_t) room, keys,
                     s_busy_bits (self, ring_identity (env->ring)->partitions), env);
 }
 
@@ -636,5 +649,7 @@ uint64_t purge_wake_us (const purges_t *self, const ring_t *ring, uint64_t now_u
     if (!self->all_reachable || self->paused)
         return UINT64_MAX;
     uint64_t wake_us = purge_pass_wake_us (&self->pass, ring_identity (ring)->partitions, now_us);
+    uint64_t ready_us = purge_pace_ready_us (&self->pace);
+    wake_us = ready_us > now_us ? ready_us : wake_us;
     return wake_us < self->next_us ? wake_us : self->next_us;
 }

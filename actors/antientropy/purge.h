@@ -17,6 +17,7 @@
 #define CARTWHEEL_PURGE_H
 
 #include "core/event.h"
+#include "purge_pace.h"
 #include "purge_pass.h"
 
 /*  A purge needs all members reachable and heard, and no slot of its partition may move or be
@@ -38,6 +39,7 @@ typedef struct {
     bool found;              /* the last search found tombstones */
 
     purge_pass_t pass;
+    purge_pace_t pace;
     uint64_t purged; /* keys, since the process started */
     pair_t lacking;  /* the pair to compare at once; peer 0: none */
 } purges_t;

@@ -40,7 +40,8 @@ bool purge_pass_is_due (purge_pass_t *self, const repair_env_t *env)
     return true;
 }
 
-void purge_pass_ask (purge_pass_t *self, uint32_t replies, bytes_t busy, repair_env_t *env)
+void purge_pass_ask (purge_pass_t *self, uint32_t replies, uint32_t keys, bytes_t busy,
+                     repair_env_t *env)
 {
     uint32_t partitions = ring_identity (env->ring)->partitions;
     uint64_t left_us = self->end_us > env->now_us ? self->end_us - env->now_us : 0;
@@ -53,6 +54,7 @@ void purge_pass_ask (purge_pass_t *self, uint32_t replies, bytes_t busy, repair_
                             .after = bytes_copy (self->after.data, self->after.size),
                             .busy = busy,
                             .more = replies - 1,
+                            .keys = keys,
                             .until = (uint32_t) ((PASS_US - left_us) * partitions / PASS_US)};
     effects_send_here (env->effects, ROLE_REPLICA, &message);
 }

@@ -1,7 +1,8 @@
 /*  purge_pass.h - asks the replica here, partition by partition, for keys to purge (purge.h).
  *
  *  A pass is spread evenly over 15 s, so that clients meet no burst of purges. A pass that is late
- *  goes as fast as its batches end, and the next one follows at once.
+ *  goes as fast as its batches end and its pace allows (purge_pace.h), and the next one follows at
+ *  once.
  */
 #ifndef CARTWHEEL_PURGE_PASS_H
 #define CARTWHEEL_PURGE_PASS_H
@@ -25,8 +26,10 @@ void purge_pass_stop (purge_pass_t *self);
 
 /*  Returns true if a request is due. It may begin the next pass. */
 bool purge_pass_is_due (purge_pass_t *self, const repair_env_t *env);
-/*  Sends the request that is due, for at most `replies` replies. Takes `busy`. */
-void purge_pass_ask (purge_pass_t *self, uint32_t replies, bytes_t busy, repair_env_t *env);
+/*  Sends the request that is due, for at most `replies` replies. The last of them is the one that
+ *  brings their keys to `keys`. Takes `busy`. */
+void purge_pass_ask (purge_pass_t *self, uint32_t replies, uint32_t keys, bytes_t busy,
+                     repair_env_t *env);
 /*  Takes the position of a reply. Returns false if that reply is not awaited. */
 bool purge_pass_take (purge_pass_t *self, list_tombstones_reply_t *reply, uint64_t now_us);
 

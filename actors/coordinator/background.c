@@ -71,6 +71,7 @@ void background_set (coordinator_t *self, operation_t *operation, const request_
 static bool s_idle (const coordinator_t *self)
 {
     return self->progress.exchanges == self->exchanges && self->progress.slots.count == 0 &&
+           !self->progress.purges_busy &&
            self->store_stats.hints_delivered == self->last_stats.hints_delivered &&
            self->store_stats.background == self->last_stats.background;
 }

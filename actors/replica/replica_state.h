@@ -38,6 +38,7 @@ typedef struct {
     sweep_t search;    /* for the tombstones that are old enough */
     due_kind_t sought; /* by `search`: DUE_KEYS, and then DUE_AGED */
     sweep_t fixups;    /* the removal of STABLE flags and wrong dates */
+    uint64_t purged;   /* records that a purge by age has changed, since the start */
 } tombstones_t;
 
 /*  The state of aging.h. */

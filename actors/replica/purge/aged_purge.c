@@ -50,6 +50,7 @@ static int s_drop (replica_t *self, purge_task_t *task, int slot, uint8_t *verdi
 {
     int rc = reads_load (self, task->place, (uint8_t) slot, false, &task->record, effects);
     bool same = rc == STORE_OK && task->record.hash == task->entry->hash;
+    self->tombstones.purged += same;
     *verdict = same || rc == STORE_ABSENT ? PURGE_AGREED : PURGE_LATER;
     if (!same)
         return rc == STORE_FAILED ? rc : STORE_OK;

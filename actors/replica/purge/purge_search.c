@@ -2,6 +2,7 @@
 #include "purge_search.h"
 
 #include "messages/memory.h"
+#include "actors/replica/disk_space.h"
 #include "actors/replica/write/acceptor.h"
 #include "aging.h"
 #include "core/capabilities.h"
@@ -275,6 +276,29 @@ static bool s_has_room (const list_tombstones_reply_t *reply)
            s_dots (&reply->entries) < LIMIT_IDLE_SEARCH_DOTS;
 }
 
+/*  Tells what the pace of purges depends on (antientropy/purge_pace.h). A key that expires needs
+ *  one purge to become a tombstone, and another one to go. So no purge changes `needed`. */
+static void s_report (const replica_t *self, list_tombstones_reply_t *reply)
+{
+    const records_t *records = &self->records;
+    store_stats_reply_t stats = {0};
+    disk_space_report (self, &stats);
+    reply->disk_low = stats.disk_low || stats.read_only;
+    if (records->counted)
+        reply->needed = self->tombstones.purged + 2 * records->ending + records->tombstones;
+}
+
+/*  Counts a reply against the query's limit of keys. Returns whether more may be found. */
+static bool s_wants_more (list_tombstones_t *query, size_t found)
+{
+    if (query->keys == 0)
+        return true;
+    if (query->keys <= found)
+        return false;
+    query->keys -= (uint32_t) found;
+    return true;
+}
+
 int purge_search_slice (replica_t *self, task_t *task, uint64_t wall_ms, effects_t *effects)
 {
     list_tombstones_t *query = &task->message->list_tombstones;
@@ -288,9 +312,11 @@ int purge_search_slice (replica_t *self, task_t *task, uint64_t wall_ms, effects
     bool goes_on = task->tries < PARKING_TRIES; /* else this may be its only run */
     if (goes_on && s_has_room (reply))
         return BACKLOG_AGAIN;
-    goes_on = goes_on && !reply->ended && query->more > 0 && reply->next <= query->until;
+    goes_on = goes_on && !reply->ended && query->more > 0 && reply->next <= query->until &&
+              s_wants_more (query, reply->entries.count);
     query->more -= goes_on;
     reply->goes_on = goes_on;
+    s_report (self, reply);
     effects_send (effects, task->message->from, &task->reply);
     return goes_on ? BACKLOG_AGAIN : STORE_OK;
 }

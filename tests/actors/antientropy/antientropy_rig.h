@@ -31,6 +31,7 @@ typedef struct {
     uint64_t reachable; /* a bit for each node */
     uint64_t nonces[RIG_NODES];
     uint64_t distances_us[RIG_NODES];
+    uint8_t refuses[RIG_NODES];  /* the REFUSES_ bits that gossip reports */
     message_t *ring;             /* the snapshot as it now is */
     size_t posted;               /* in all */
     uint64_t bytes;              /* of frames to and from others */
@@ -384,6 +385,7 @@ static inline void rig_peers (rig_t *rig)
         peers->items[peers->count++] =
             (peer_status_t){.node = node,
                             .rtt_us = rig->distances_us[node],
+                            .refuses = rig->refuses[node],
                             .reachable = rig->reachable >> node & 1,
                             .stamp = {.nonce = rig->nonces[node], .clock_ms = rig->stamp_ms}};
     drive_message (&rig->drive, 0, ROLE_GOSSIP, message);

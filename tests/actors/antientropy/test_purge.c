@@ -2,6 +2,8 @@
  */
 #include "antientropy_rig.h"
 
+#include <inttypes.h>
+
 #define WAIT_US (LIMIT_PURGE_WAIT_MS * 1000ull)
 #define WHOLE "L1 L2 L3 P1 P2 P3 C1 C2 C3 R2 R3 R1 "
 
@@ -300,4 +302,152 @@ Test (purge, it_goes_on_while_anti_entropy_waits_for_hints)
     rig_run (&purging.rig, 15 * SECOND);
     s_expect (&purging, "F1 F2 F3 D2 D3 D1 F1 F2 F3 D2 D3 D1 ");
     rig_close (&purging.rig);
+}
+
+/* ---- the pace ---- */
+
+/*  A cluster whose one partition has keys that are due. Node 1 leads all its purges. */
+typedef struct {
+    rig_t rig;         /* the first, so that a pointer to it is one to all */
+    uint64_t due;      /* purges that the search can find */
+    uint64_t objected; /* Each pass first finds so many keys to which node 2 objects. */
+    uint64_t passed;   /* of those, in this pass */
+    uint64_t needed;   /* as in the search's reply */
+    uint64_t purged;
+    bool disk_low;
+} backlog_t;
+
+static message_t *s_find_backlog (backlog_t *self, const list_tombstones_t *query)
+{
+    message_t *message = message_new (MESSAGE_list_tombstones_reply);
+    list_tombstones_reply_t *reply = &message->list_tombstones_reply;
+    bool in_vain = self->passed < self->objected;
+    uint64_t left = in_vain ? self->objected - self->passed : self->due;
+    size_t count = left < LIMIT_PURGE_COUNT ? left : LIMIT_PURGE_COUNT;
+    *reply =
+        (list_tombstones_reply_t){.request = query->request,
+                                  .entries = {memory_new (count, sizeof (purge_entry_t)), count},
+                                  .ended = !in_vain && count == left,
+                                  .needed = self->needed,
+                                  .disk_low = self->disk_low};
+    for (size_t i = 0; i < count; i++)
+        reply->entries.items[i] =
+            (purge_entry_t){.key = bytes_copy (in_vain ? "held" : "cart", 4), .hash = 5};
+    self->due -= in_vain ? 0 : count;
+    self->passed = reply->ended ? 0 : self->passed + (in_vain ? count : 0);
+    return message;
+}
+
+static message_t *s_answer_backlog (void *rig, uint64_t node, const message_t *asked)
+{
+    backlog_t *self = rig;
+    if (asked->type == MESSAGE_list_tombstones)
+        return s_find_backlog (self, &asked->list_tombstones);
+    const purge_entry_list_t *entries = &asked->purge.entries;
+    bool objects = node == 2 && bytes_equal (entries->items[0].key, bytes_text ("held"));
+    uint8_t *held = memory_new (entries->count, 1);
+    memset (held, objects ? PURGE_LATER : PURGE_AGREED, entries->count);
+    self->purged += asked->purge.step == PURGE_DROP && node == 1 ? entries->count : 0;
+    message_t *message = message_new (MESSAGE_purge_reply);
+    message->purge_reply = (purge_reply_t){.request = asked->purge.request,
+                                           .result = RESULT_STORED,
+                                           .held = bytes_own (held, entries->count)};
+    return message;
+}
+
+/*  Runs with so many slices, while writes make `rate` purges a second due. Returns those made. */
+static uint64_t s_run_backlog (backlog_t *self, unsigned seconds, uint32_t slices, uint64_t rate)
+{
+    uint64_t before = self->purged;
+    for (unsigned i = 0; i < seconds; i++) {
+        self->due += rate;
+        self->needed += rate;
+        rig_allow (&self->rig, slices, false, false);
+        rig_run (&self->rig, SECOND);
+    }
+    return self->purged - before;
+}
+
+/*  The next pass finds `due` keys. */
+static void s_open_backlog (backlog_t *self, uint32_t slices, uint64_t due)
+{
+    self->needed = 1;
+    rig_open (&self->rig, 1, 3, 3);
+    self->rig.others = s_answer_backlog;
+    rig_start (&self->rig);
+    s_run_backlog (self, 14, slices, 0);
+    self->due = due;
+    s_run_backlog (self, 2, slices, 0);
+}
+
+Test (purge, beside_clients_the_slices_set_the_pace_of_a_backlog)
+{
+    backlog_t backlog = {0};
+    s_open_backlog (&backlog, 1, 100000);
+    uint64_t one = s_run_backlog (&backlog, 20, 1, 0) / 20;
+    cr_assert (one >= 150 && one <= 170, "%" PRIu64 " a second", one);
+    cr_assert (backlog.rig.progress->repair_progress.purges_busy, "so that the slices grow");
+    uint64_t many = s_run_backlog (&backlog, 20, 16, 0) / 20;
+    cr_assert (many >= 1050 && many <= 1200, "%" PRIu64 " a second", many);
+    uint64_t before = backlog.purged;
+    message_t *message = message_new (MESSAGE_allowance);
+    message->allowance = (allowance_t){.slices = LIMIT_SLICES_COUNT, .withheld = 1};
+    drive_message (&backlog.rig.drive, 0, ROLE_COORDINATOR, message);
+    rig_collect (&backlog.rig);
+    rig_run (&backlog.rig, SECOND);
+    cr_assert_lt (backlog.purged - before, 5000, "all slices under a load are still a limit");
+    s_run_backlog (&backlog, 1, LIMIT_SLICES_COUNT, 0);
+    cr_assert_eq (backlog.purged, 100000, "without clients there is no limit");
+    s_run_backlog (&backlog, 6, 1, 0);
+    cr_assert_not (backlog.rig.progress->repair_progress.purges_busy);
+    backlog.due = 100;
+    cr_assert_eq (s_run_backlog (&backlog, 15, 1, 0), 100, "full speed has left no debt");
+    rig_close (&backlog.rig);
+}
+
+Test (purge, with_one_slice_it_outruns_any_steady_expiry)
+{
+    for (uint64_t rate = 50; rate <= 5000; rate *= 10) {
+        backlog_t backlog = {0};
+        s_open_backlog (&backlog, 1, 30 * rate);
+        s_run_backlog (&backlog, 120, 1, rate);
+        cr_assert_leq (backlog.due, 16 * rate, "at %" PRIu64 " a second, more than a pass is left",
+                       rate);
+        rig_close (&backlog.rig);
+    }
+}
+
+Test (purge, writes_during_a_long_pause_do_not_raise_the_pace)
+{
+    backlog_t backlog = {0};
+    s_open_backlog (&backlog, 1, 0);
+    rig_allow (&backlog.rig, 1, true, false);
+    rig_run (&backlog.rig, 60 * SECOND);
+    backlog.needed += backlog.due = 100000;
+    cr_assert_leq (s_run_backlog (&backlog, 10, 1, 0), 2000);
+    rig_close (&backlog.rig);
+}
+
+Test (purge, keys_to_which_a_member_objects_take_nothing_from_the_pace)
+{
+    backlog_t backlog = {.objected = 10000};
+    s_open_backlog (&backlog, 1, 1000);
+    s_run_backlog (&backlog, 20, 1, 0);
+    cr_assert_eq (backlog.purged, 1000);
+    rig_close (&backlog.rig);
+}
+
+Test (purge, it_has_full_speed_while_a_member_is_short_of_space)
+{
+    for (int here = 0; here < 2; here++) {
+        backlog_t backlog = {0};
+        s_open_backlog (&backlog, 1, 20000);
+        cr_assert_lt (backlog.purged, 1000);
+        backlog.disk_low = here;
+        backlog.rig.refuses[3] = here ? 0 : REFUSES_COPIES;
+        rig_peers (&backlog.rig);
+        s_run_backlog (&backlog, 2, 1, 0);
+        cr_assert_eq (backlog.purged, 20000);
+        rig_close (&backlog.rig);
+    }
 }

@@ -134,6 +134,24 @@ Test (background, other_nodes_learn_what_a_load_here_needs)
     rig_close (&rig);
 }
 
+Test (background, purges_that_want_more_make_the_slices_grow)
+{
+    rig_t rig;
+    rig_open (&rig, 1, 1, 1);
+    for (int busy = 1; busy >= 0; busy--) {
+        message_t *message = message_new (MESSAGE_repair_progress);
+        message->repair_progress.purges_busy = busy;
+        drive_message (&rig.drive, 0, ROLE_ANTIENTROPY, message);
+        uint32_t slices = 0;
+        for (int second = 0; second < 5; second++) {
+            s_serve (&rig, 20);
+            slices = s_second (&rig);
+        }
+        cr_assert_eq (slices, busy ? 6 : 1);
+    }
+    rig_close (&rig);
+}
+
 Test (background, it_gives_way_to_the_clients_of_other_nodes)
 {
     rig_t rig;

@@ -133,6 +133,30 @@ Test (sweep, the_search_reads_the_leaves_of_old_tombstones)
     rig_close (&rig);
 }
 
+Test (sweep, the_search_stops_at_its_limit_of_keys_and_reports_the_purges_needed)
+{
+    rig_t rig;
+    s_open (&rig, 1);
+    for (unsigned i = 0; i < 1000; i++)
+        s_write (&rig, s_place (&rig, i), i < 900 ? UINT64_MAX : rig.drive.wall_ms + 9 * HOUR_MS);
+    rig.drive.wall_ms += HOUR_MS;
+    message_t *message = message_new (MESSAGE_list_tombstones);
+    message->list_tombstones = (list_tombstones_t){.more = 60, .keys = 200};
+    drive_message (&rig.drive, 0, ROLE_ANTIENTROPY, message);
+    size_t found = 0;
+    list_tombstones_reply_t last = {.goes_on = true};
+    for (unsigned step = 0; step < 100 && last.goes_on; step++, drive_tick (&rig.drive, 0))
+        for (size_t i = 0; i < drive_sent_count (&rig.drive, MESSAGE_list_tombstones_reply); i++) {
+            last = drive_sent (&rig.drive, MESSAGE_list_tombstones_reply, i)
+                       ->message->list_tombstones_reply;
+            found += last.entries.count;
+        }
+    cr_assert (found >= 200 && found < 200 + LIMIT_PURGE_COUNT, "%zu keys", found);
+    cr_assert (!last.goes_on && !last.ended && !last.disk_low);
+    cr_assert_eq (last.needed, 900 + 2 * 100, "one for a tombstone, two for a key that expires");
+    rig_close (&rig);
+}
+
 Test (sweep, only_the_leaves_with_marks_are_read_to_remove_them)
 {
     rig_t rig;
