@@ -61,3 +61,8 @@ const member_status_t *secret_change_find_absent (const status_reply_t *status)
             return &status->members.items[i];
     return NULL;
 }
+
+bool secret_change_reaches_all (const status_reply_t *status)
+{
+    return status->members.count > 0 && secret_change_find_absent (status) == NULL;
+}

@@ -45,5 +45,8 @@ typedef struct {
 bool secret_change_step (size_t number, size_t members, bool force, key_step_t *step);
 /*  Returns a member that the reporting node does not reach, or NULL. */
 const member_status_t *secret_change_find_absent (const status_reply_t *status);
+/*  Returns true if the reporting node reaches all members. A node that is starting lists none, and
+ *  so has not shown that. */
+bool secret_change_reaches_all (const status_reply_t *status);
 
 #endif

@@ -83,7 +83,7 @@ static bool s_await (sim_t *sim, const key_step_t *step)
         if (!s_ask (sim, step->member, OWN_BYTES, NULL) ||
             codec_decode (&status_reply_schema, sim->answer, &status, NULL) != 0)
             return false;
-        bool whole = secret_change_find_absent (&status) == NULL;
+        bool whole = secret_change_reaches_all (&status);
         codec_clear (&status_reply_schema, &status);
         if (whole || sim->now_us >= until_us)
             return whole;

@@ -170,10 +170,26 @@ cw_status_t command_poll (answer_t *answer, cw_client_t *client, const char *op,
     return status;
 }
 
+cw_status_t command_ask_members (answer_t *answer, cw_client_t *client)
+{
+    cw_status_t status = answer_ask (answer, client, "status", NULL);
+    if (status != CW_OK || answer->status.members.count > 0)
+        return status;
+    answer_clear (answer);
+    status = answer_ask (NULL, client, "ring", NULL); /* Only a member answers this op. */
+    if (status == CW_OK)
+        status = answer_ask (answer, client, "status", NULL);
+    if (status != CW_OK || answer->status.members.count > 0)
+        return status;
+    answer_clear (answer);
+    return call_fail (client, CW_UNAVAILABLE, "the node is starting; nothing was done; try again");
+}
+
 command_exit_t command_check_release (cw_client_t *client)
 {
     answer_t answer;
-    command_exit_t result = command_ask (&answer, client, "status", NULL);
+    cw_status_t status = command_ask_members (&answer, client);
+    command_exit_t result = status == CW_OK ? COMMAND_DONE : command_fail (client, status);
     char why[LIMIT_SENTENCE_BYTES];
     if (result == COMMAND_DONE && release_find_old (&answer.status, why)) {
         char *text = print_text (bytes_text (why), false);

@@ -71,6 +71,10 @@ command_exit_t command_ask (answer_t *answer, cw_client_t *client, const char *o
  *  this says so, and asks again for up to a minute. */
 cw_status_t command_poll (answer_t *answer, cw_client_t *client, const char *op,
                           const request_t *request);
+/*  Asks for `status`, for a command that decides by the list of members. A node that is starting
+ *  lists none, although it holds other requests and then carries them out. So this waits for the
+ *  start, within the time-out. It never returns CW_OK with an empty list. */
+cw_status_t command_ask_members (answer_t *answer, cw_client_t *client);
 /*  Prints `cartwheel: ...` on standard error, and escapes all bytes outside printable ASCII. */
 void command_say (const char *format, ...) __attribute__ ((format (printf, 1, 2)));
 /*  The i-th command; NULL: there are no more. */

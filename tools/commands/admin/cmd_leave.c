@@ -18,6 +18,7 @@ typedef struct {
     transfer_progress_t progress;
     bool left;      /* the node has left */
     bool stays;     /* the leave was called off, or all members were told to leave */
+    bool starting;  /* the node lists no members, so it may still have all its data */
     size_t members; /* without it */
 } leaving_t;
 
@@ -64,12 +65,16 @@ static command_exit_t s_look (leaving_t *leaving, cw_client_t *client)
     answer_t answer;
     cw_status_t status = command_poll (&answer, client, "status", NULL);
     command_exit_t result = status == CW_OK ? COMMAND_DONE : command_fail (client, status);
-    if (result == COMMAND_DONE) {
-        const member_status_t *own = node_view_own (&answer.status);
-        bool listed = own != NULL; /* it stays listed for a while after leaving */
-        leaving->left = !listed || bytes_equal (own->state, bytes_text ("left"));
-        leaving->stays = listed && bytes_equal (own->state, bytes_text ("up"));
-        leaving->members = node_view_count_nodes (&answer.status) - listed;
+    /* A node that has left goes on listing itself, and only that row proves the end. */
+    const member_status_t *own = node_view_own (&answer.status);
+    if (result == COMMAND_DONE && own == NULL && !leaving->starting)
+        transfer_progress_say (&leaving->progress,
+                               "the node has restarted, and has not left yet; waiting for it");
+    leaving->starting = own == NULL;
+    if (own != NULL) {
+        leaving->left = bytes_equal (own->state, bytes_text ("left"));
+        leaving->stays = bytes_equal (own->state, bytes_text ("up"));
+        leaving->members = node_view_count_nodes (&answer.status) - 1;
         if (!leaving->left && !leaving->stays &&
             transfer_progress_show (&leaving->progress,
                                     (reading_t){.slots = node_view_sum (&answer.status, own).slots,
@@ -100,7 +105,8 @@ static command_exit_t s_cancel (const options_t *options, cw_client_t *client)
 static command_exit_t s_check_shard (cw_client_t *client)
 {
     answer_t answer;
-    command_exit_t result = command_ask (&answer, client, "status", NULL);
+    cw_status_t status = command_ask_members (&answer, client);
+    command_exit_t result = status == CW_OK ? COMMAND_DONE : command_fail (client, status);
     const member_status_t *own = node_view_own (&answer.status);
     for (size_t i = 0; own != NULL && i < answer.status.members.count; i++) {
         const member_status_t *first = &answer.status.members.items[i];

@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <stdlib.h>
 
+#include "client/call.h"
 #include "client/clock.h"
 #include "core/secret_change.h"
 #include "messages/endpoint.h"
@@ -31,9 +32,13 @@ static command_exit_t s_ask (const options_t *options, bytes_t cluster_id,
     command_exit_t result = status == CW_OK ? COMMAND_DONE
                             : client        ? command_fail (client, status)
                                             : command_fail_reply ("a member has no endpoint");
-    if (result != COMMAND_DONE)
+    /* A member that knows the new secret and still refuses has given its own reason. */
+    if (status == CW_FORBIDDEN && call_reason (client) != REASON_UNKNOWN_TOKEN)
+        command_say ("the change is waiting at %.*s for that reason; run this again afterwards",
+                     (int) member->name.size, member->name.data);
+    else if (result != COMMAND_DONE)
         command_say (
-            "the change has stopped at %.*s. Each member must have had "
+            "the change has stopped at %.*s. Each member must be running, have had "
             "SIGHUP with both lines, and have the same security/spare; then run this again",
             (int) member->name.size, member->name.data);
     cw_destroy (&client);
@@ -61,8 +66,11 @@ static command_exit_t s_await (const options_t *options, bytes_t cluster_id,
             return COMMAND_REFUSED;
         }
         const member_status_t *away = secret_change_find_absent (&answer.status);
-        bool whole = away == NULL, late = clock_now_ms () >= until_ms;
-        if (!whole && late)
+        bool whole = secret_change_reaches_all (&answer.status), late = clock_now_ms () >= until_ms;
+        if (!whole && late && away == NULL)
+            command_say ("%.*s is still starting; run this again when it is up",
+                         (int) member->name.size, member->name.data);
+        else if (!whole && late)
             command_say ("%.*s does not reach %.*s; start that member, or remove it if it will "
                          "never return; then run this again",
                          (int) member->name.size, member->name.data, (int) away->name.size,

@@ -36,6 +36,13 @@ command_exit_t each_shard_run (const options_t *options, cw_client_t *client,
     command_exit_t result = command_ask (&answer, client, "status", NULL);
     if (result != COMMAND_DONE)
         return result;
+    /* A node outside a cluster takes these commands too, such as `pause` before its `join`. */
+    if (answer.status.members.count == 0) {
+        answer_clear (&answer);
+        if (command_ask_members (&answer, client) != CW_OK)
+            command_say ("warning: the node is starting, or in no cluster. If it has several "
+                         "shards, repeat this command when it is a member");
+    }
     result = run (options, client);
     const member_status_t *own = node_view_own (&answer.status);
     for (size_t i = 0; own && i < answer.status.members.count && result == COMMAND_DONE; i++) {

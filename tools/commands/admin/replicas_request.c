@@ -88,7 +88,7 @@ static const region_status_t *s_away (const request_t *self, const status_reply_
 static cw_status_t s_admit (cw_client_t *client, const request_t *self, bool acts, bool *cut)
 {
     answer_t answer;
-    cw_status_t status = answer_ask (&answer, client, "status", NULL);
+    cw_status_t status = command_ask_members (&answer, client);
     if (status == CW_OK) {
         const region_status_t *away = acts ? s_away (self, &answer.status) : NULL;
         *cut = away != NULL;

@@ -109,7 +109,7 @@ char *room_check_assess (const options_t *options, cw_client_t *client, const re
     answer_t answer;
     char *shortage = NULL;
     *unknown = 0;
-    if (answer_ask (&answer, client, "status", NULL) == CW_OK) {
+    if (command_ask_members (&answer, client) == CW_OK) {
         json_t *plan = s_plan (client, &answer.status, change);
         if (s_number (plan, "moves") > 0) {
             json_t *replies = broadcast (options, &answer.status, "status");

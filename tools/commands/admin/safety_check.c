@@ -161,7 +161,7 @@ static cw_status_t s_look (safety_check_t *self, cw_client_t *client, const char
     answer_t answer;
     const status_reply_t *view = &answer.status;
     s_clear (self);
-    cw_status_t status = answer_ask (&answer, client, "status", NULL);
+    cw_status_t status = command_ask_members (&answer, client);
     if (status != CW_OK)
         return status;
     self->name = name ? memory_string (name) : print_text (view->node, false);
@@ -375,7 +375,7 @@ cw_status_t safety_check_remove (cw_client_t *client, const char *name, bool los
 {
     answer_t answer;
     const status_reply_t *view = &answer.status;
-    cw_status_t status = answer_ask (&answer, client, "status", NULL);
+    cw_status_t status = command_ask_members (&answer, client);
     size_t count = 0;
     /* First shards go first, so that no slot is assigned to a dead shard of the same node. */
     for (size_t i = 0, all = view->members.count; i < 2 * all && status == CW_OK; i++) {
@@ -391,5 +391,7 @@ cw_status_t safety_check_remove (cw_client_t *client, const char *name, bool los
         count++;
     }
     answer_clear (&answer);
-    return count > 0 ? status : (loses ? cw_remove : cw_remove_replicated) (client, name, reply);
+    if (count > 0 || status != CW_OK)
+        return status;
+    return (loses ? cw_remove : cw_remove_replicated) (client, name, reply);
 }

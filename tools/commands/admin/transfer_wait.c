@@ -41,12 +41,14 @@ typedef struct {
     bool own;                /* only slots that move to the connected node count */
     bool planned;            /* slots that have not begun to move count too */
     const request_t *wanted; /* of a change of n; else NULL */
+    bytes_t cluster_id;      /* owned; from the first answer that has one */
 } transfer_wait_t;
 
 static void s_close (transfer_wait_t *self)
 {
     transfer_progress_end (&self->progress);
     broadcast_clear (&self->all);
+    bytes_clear (&self->cluster_id);
 }
 
 static void s_obstruct (outlook_t *outlook, bytes_t node, const char *why)
@@ -155,6 +157,17 @@ static uint64_t s_lacking (const status_reply_t *condition, uint64_t slots)
     return share > (double) slots ? (uint64_t) share - slots : 0;
 }
 
+/*  A node that restarts without its volume may found a cluster of its own, where nothing is left to
+ *  move. Only a join changes the node's cluster on purpose. */
+static bool s_has_changed_cluster (transfer_wait_t *self, const status_reply_t *view)
+{
+    if (self->own || view->cluster_id.size == 0)
+        return false;
+    if (self->cluster_id.size == 0)
+        self->cluster_id = bytes_copy (view->cluster_id.data, view->cluster_id.size);
+    return !bytes_equal (view->cluster_id, self->cluster_id);
+}
+
 static command_exit_t s_look (transfer_wait_t *self, cw_client_t *client, outlook_t *outlook)
 {
     answer_t answer;
@@ -164,6 +177,12 @@ static command_exit_t s_look (transfer_wait_t *self, cw_client_t *client, outloo
     if (status != CW_OK)
         return self->wanted && status != CW_FORBIDDEN ? COMMAND_LATE
                                                       : command_fail (client, status);
+    if (s_has_changed_cluster (self, view)) {
+        command_say ("the node belongs to another cluster now; check that its data volume is "
+                     "mounted, and repeat the command on another member");
+        answer_clear (&answer);
+        return COMMAND_REFUSED;
+    }
     outlook->reading.ring_version = view->version;
     outlook->members = node_view_count_nodes (view);
     outlook->replicas = view->replicas;

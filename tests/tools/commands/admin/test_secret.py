@@ -181,6 +181,18 @@ class Secret(harness.Case):
         cluster.up()
         cluster.must("secret", "finish", "--force")
 
+    def test_the_advice_names_what_the_change_waits_for(self):
+        cluster, old, new = self.enterContext(Secure(2)), new_secret(), new_secret()
+        cluster.give(old)
+        cluster.up()
+        token = cluster.must("user", "add", "shop")
+        cluster.give(old, new)
+        cluster.must("ring", token=token)
+        ran = cluster.run("secret", "finish")
+        self.assertEqual(ran.status, REFUSED, ran)
+        self.assertIn("a client without a new token", ran.err)
+        self.assertNotRegex(ran.err, "SIGHUP|security/spare")
+
     def test_no_node_answers_for_another_member(self):
         """Members on several machines have the same client address if each serves only its own loopback."""
         cluster = self.enterContext(Secure(2))
