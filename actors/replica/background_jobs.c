@@ -3,6 +3,7 @@
 
 #include "actors/replica/merkle/audit.h"
 #include "actors/replica/purge/expiry.h"
+#include "actors/replica/purge/folding.h"
 #include "compaction.h"
 #include "actors/replica/purge/overdue.h"
 #include "actors/replica/purge/tombstones.h"
@@ -39,6 +40,7 @@ static const struct {
     {s_hints_due_us, s_hints_walk, ACCOUNT_HINTS},      /* counts hints, and finds the oldest */
     {tombstones_due_us, tombstones_walk, ACCOUNT_NONE}, /* removes old flags and wrong dates */
     {expiry_due_us, expiry_walk, ACCOUNT_NONE},         /* removes expired values */
+    {folding_due_us, folding_walk, ACCOUNT_NONE},       /* flags full keys for a fold */
     {overdue_due_us, overdue_walk, ACCOUNT_NONE},       /* finds records that stay too long */
     {compaction_due_us, compaction_walk, ACCOUNT_COMPACTION}, /* compacts the files */
 };

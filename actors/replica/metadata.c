@@ -1,6 +1,7 @@
 /*  metadata.c - see metadata.h. */
 #include "metadata.h"
 #include "actors/replica/purge/aging.h"
+#include "actors/replica/purge/folding.h"
 #include "actors/replica/write/dual_writes.h"
 
 #include <stdlib.h>
@@ -225,6 +226,7 @@ void metadata_snapshot (replica_t *self, const message_t *message, effects_t *ef
     }
     ring_apply_rows (self->ring, persisted);
     dual_writes_follow (self);
+    folding_follow (self);
 }
 
 /*  Whether to take a fence's row: it is of that partition, newer, and of another node's slot. */

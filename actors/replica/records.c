@@ -42,6 +42,10 @@ void records_init (records_t *self, store_t *store, uint32_t partitions)
 void records_clear (records_t *self)
 {
     bytes_clear (&self->cursor);
+    while (self->nearly_full.count > 0)
+        bytes_clear (&self->nearly_full.items[--self->nearly_full.count].bytes);
+    free (self->nearly_full.items);
+    self->nearly_full.items = NULL;
     buffer_clear (&self->buffer);
     merkle_clear (&self->merkle);
     due_clear (&self->due);

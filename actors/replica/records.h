@@ -51,6 +51,9 @@ typedef struct {
     bool counted;        /* the census covers all records */
     bytes_t cursor;      /* the last record that its walk has passed */
     bool walked;         /* The walk has passed all records. */
+    /* Keys that the walk has found nearly full, and not WIDE. Releases before 0.13.0 wanted no fold
+     * for those. Owned */
+    key_name_list_t nearly_full;
     census_check_t recount;
     deltas_t *journal;   /* gets each change of the census; NULL: there is no summary */
     buffer_t buffer;     /* the record being written */
@@ -58,7 +61,7 @@ typedef struct {
     due_t due;           /* of the records that it covers */
     census_t *census;    /* by partition; owned */
     size_t idle_max;     /* a context with more unneeded entries is WIDE */
-    size_t shares_max;   /* a count with more shares is WIDE (core/key/counter_fold.h) */
+    size_t shares_max;   /* `max` of counter_fold_is_wanted, which makes a record WIDE */
     uint64_t brief_ms;   /* `delete/grace`; 0: no tombstone becomes brief */
     uint64_t slowest_ms; /* the present time on the slowest clock; 0: unknown */
     uint64_t *purged;    /* hashes of the last deleted tombstones; NULL: none. Owned */

@@ -28,7 +28,7 @@
 #include "actors/replica/merkle/census.h"
 #include "actors/replica/write/dual_writes.h"
 #include "actors/replica/purge/discard.h"
-#include "core/key/counter_fold.h"
+#include "actors/replica/purge/folding.h"
 #include "actors/replica/merkle/audit.h"
 #include "background_jobs.h"
 #include "listing.h"
@@ -82,9 +82,7 @@ static void *replica_create (const setup_t *setup)
     records_init (&self->records, setup->store, setup->settings->partitions);
     if (setup->settings->idle_count > 0)
         self->records.idle_max = setup->settings->idle_count;
-    self->records.shares_max = self->settings.shares_count > 0
-                                   ? self->settings.shares_count
-                                   : self->settings.n + COUNTER_FOLD_SPARE_COUNT;
+    folding_follow (self);
     hints_init (&self->hints, setup->store, setup->settings->hints_bytes);
     return self;
 }

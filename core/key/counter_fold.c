@@ -22,6 +22,15 @@ typedef struct {
     bool changed;
 } folding_t;
 
+/*  The shares that each counter may have without using up the key's spare ones: one for each owner,
+ *  and its fold. A key that is nearly full cannot afford even those. */
+static size_t s_kept_count (const object_t *object, size_t max)
+{
+    if (object->siblings.count > COUNTER_FOLD_NEARLY_FULL_COUNT)
+        return 1;
+    return max > COUNTER_FOLD_SPARE_COUNT ? max - COUNTER_FOLD_SPARE_COUNT + 1 : max;
+}
+
 bool counter_fold_is_wanted (const object_t *object, size_t max)
 {
     size_t marks = 0, actors = 0, counted = 0;
@@ -39,17 +48,18 @@ bool counter_fold_is_wanted (const object_t *object, size_t max)
         actors += sibling->dot.actor != last;
         last = sibling->dot.actor;
     }
+    size_t kept = s_kept_count (object, max), spare = max - kept;
     /* An actor has one share of a counter, and a further one after each expiry. */
-    if ((expires ? counted : actors) <= max)
+    if (counted <= max || (expires ? counted : actors) <= kept)
         return false;
     bytes_map_t shares;
-    bool crowded = false;
+    size_t surplus = 0;
     bytes_map_init (&shares, object->siblings.count);
-    for (size_t i = 0; i < object->siblings.count && !crowded; i++)
+    for (size_t i = 0; i < object->siblings.count && surplus <= spare; i++)
         if (sibling_is (&object->siblings.items[i], KINDS_COUNTED))
-            crowded = ++*bytes_map_add (&shares, object->siblings.items[i].field, 0) > max;
+            surplus += ++*bytes_map_add (&shares, object->siblings.items[i].field, 0) > kept;
     bytes_map_clear (&shares);
-    return crowded;
+    return surplus > spare;
 }
 
 /*  A plan that is dated far ahead is ripe too. Otherwise a wrong clock would stop folds for

@@ -15,10 +15,15 @@
 
 #include "counter_share.h"
 
-/*  A count is folded when it has so many more shares than owners. */
+/*  A key's only counter is folded when it has over so many more shares than owners. */
 #define COUNTER_FOLD_SPARE_COUNT 8u
+/*  With more versions than this, one more share for each counter might not fit into the key. */
+#define COUNTER_FOLD_NEARLY_FULL_COUNT (LIMIT_VERSIONS_COUNT - LIMIT_FIELDS_COUNT)
 
-/*  Whether the object has a plan, over `max` shares of one count, or over `max` marks. */
+/*  Whether the object has a plan, over `max` marks, or too many shares. `max` is the number of
+ *  owners plus COUNTER_FOLD_SPARE_COUNT, and a single counter may have that many shares. All
+ *  counters of a key draw on the same spare shares, because each start of a node may add a share to
+ *  every one of them, and each write costs time for all shares of the key. */
 bool counter_fold_is_wanted (const object_t *object, size_t max);
 /*  The time until its first plan is ripe; 0 if it has none. */
 uint64_t counter_fold_wait_ms (const object_t *object, uint64_t wall_ms, uint64_t grace_ms);

@@ -10,7 +10,9 @@ import tempfile
 
 import msgpack
 
+import cartwheel
 import harness
+import releases
 from cluster import ClusterCase, ask
 from commands import Ran
 from following import Follower
@@ -84,6 +86,32 @@ class Fold(Case):
             self.assertEqual(self.command("import", follower.path, "--at", moment, "--undo", follower.new_folder()).status, 0)
             for node in range(3):
                 self.assertEqual([self.do("add", key, node)["count"] - node - 1 for key in ("busy", "resting")], [count, 12])
+
+
+class ManyCounters(Case):
+    """Each start of the node adds a share to every counter of the key."""
+    COUNTERS = 9000
+
+    def add_to_all(self):
+        changes = [cartwheel.Change.add(field="article%d" % number) for number in range(self.COUNTERS)]
+        with cartwheel.Client(self.nodes[0].client_endpoint, timeout=60) as client:
+            return set(client.write("views", changes).counts.values())
+
+    def test_a_key_that_restarts_have_filled_counts_again(self):
+        """If the last release is built, it fills the key. No write tells this version that the key wants a fold."""
+        self.begin(1, n=1, r=1, w=1, settings={"delete/grace": 1, "request/timeout": 20000})
+        node, starts = self.nodes[0], 7
+
+        def restart(program):
+            self.nodes.stop()
+            node.program = program
+            self.nodes.start()
+        for start in range(1, starts + 1):
+            restart(releases.LAST or harness.program())
+            self.assertEqual(self.add_to_all(), {start})
+        restart(harness.program())
+        wait_for(lambda: self.flags("views") == [FOLD] * self.COUNTERS, "one share for each counter", FOLDED_SECONDS, 2)
+        self.assertEqual(self.add_to_all(), {starts + 1})
 
 
 def share(actor, counter, amount):

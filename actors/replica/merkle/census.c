@@ -1,6 +1,9 @@
 /*  census.c - see census.h. */
 #include "census.h"
 
+#include "core/key/counter_fold.h"
+#include "messages/memory.h"
+
 #include <string.h>
 
 #include "core/ring.h"
@@ -256,6 +259,15 @@ void census_vacate (records_t *self, uint32_t partition)
 
 /* ---- the walk ---- */
 
+static void s_note_if_nearly_full (records_t *self, place_t place, const stored_t *header)
+{
+    key_name_list_t *keys = &self->nearly_full;
+    if (header->live <= COUNTER_FOLD_NEARLY_FULL_COUNT || (header->flags & RECORD_WIDE))
+        return;
+    keys->items = memory_resize (keys->items, keys->count + 1, sizeof *keys->items);
+    keys->items[keys->count++] = (key_name_t){.bytes = bytes_copy (place.key.data, place.key.size)};
+}
+
 static bool s_walk_one (void *argument, bytes_t key, bytes_t value)
 {
     records_t *self = argument;
@@ -267,6 +279,7 @@ static bool s_walk_one (void *argument, bytes_t key, bytes_t value)
     if (census_place (key, &place) && place.partition == ring_partition (partitions, place.hash)) {
         delta = s_delta (self, place);
         s_account (&delta, place, &record, +1);
+        s_note_if_nearly_full (self, place, &record);
     } else { /* no request finds it; it counts as a key of the partition in which it lies */
         uint32_t partition = (uint32_t) key.data[0] << 8 | (key.size > 1 ? key.data[1] : 0);
         delta = (delta_t){.partition = partition < partitions ? partition : partitions - 1};

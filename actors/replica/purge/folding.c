@@ -10,6 +10,48 @@ static bool s_is_adopted (const replica_t *self)
     return ring_identity (self->ring)->used & CAPABILITY_CHANGES;
 }
 
+void folding_follow (replica_t *self)
+{
+    const settings_t *settings = &self->settings;
+    size_t owners = self->ring != NULL ? ring_identity (self->ring)->n : settings->n;
+    self->records.shares_max =
+        settings->shares_count > 0 ? settings->shares_count : owners + COUNTER_FOLD_SPARE_COUNT;
+}
+
+static int s_flag (replica_t *self, place_t place, uint64_t wall_ms)
+{
+    stored_t record;
+    object_t object;
+    int rc = records_load (&self->records, place, &record);
+    if (rc != STORE_OK || object_decode (record.object, &object) != 0)
+        return rc; /* The next read reports a damaged record. */
+    if (counter_fold_is_wanted (&object, self->records.shares_max)) {
+        rc = store_afford (self->store, record.bytes);
+        if (rc == STORE_OK)
+            rc = records_save (&self->records, place, &object, &record, wall_ms, NULL);
+    }
+    object_clear (&object);
+    return rc;
+}
+
+uint64_t folding_due_us (const replica_t *self)
+{
+    return self->records.nearly_full.count > 0 ? 0 : UINT64_MAX;
+}
+
+int folding_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
+{
+    (void) effects;
+    key_name_list_t *keys = &self->records.nearly_full;
+    bytes_t *key = &keys->items[keys->count - 1].bytes;
+    int rc = s_flag (self, place_of (self->records.merkle.partitions, *key), wall_ms);
+    if (rc == STORE_FAILED || rc == STORE_COLD)
+        return rc;
+    bytes_clear (key);
+    keys->count--;
+    return STORE_OK;
+}
+
 bool folding_look (replica_t *self, const object_t *object, uint64_t wall_ms, purge_entry_t *entry,
                    uint64_t *wait_ms, effects_t *effects)
 {

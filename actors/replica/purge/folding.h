@@ -11,6 +11,16 @@
 
 #include "actors/replica/replica_state.h"
 
+/*  Sets how many shares a counter may have, by the number of its owners. Call it at the start, and
+ *  with each new ring: `cartwheel replicas` and regions give a key more owners than cluster/n. */
+void folding_follow (replica_t *self);
+
+/*  These two are a job (background_jobs.h). It makes the records WIDE that the census has found
+ *  nearly full (records.h), if they want a fold. A full key refuses increments, so no write would
+ *  do that. */
+uint64_t folding_due_us (const replica_t *self);
+int folding_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
+
 /*  Whether a step is due for the key; `entry` then gets all but the key. `wait_ms` gets the time
  *  until the next look at an unchanged key, at most `delete/grace`. It may ask gossip for
  *  CAPABILITY_CHANGES. */

@@ -352,6 +352,36 @@ Test (counter_share, an_outdated_or_rival_plan_is_made_again, .init = s_make_sta
     cr_assert (s_shows (s_states[ALL], 1111) == 2 && s_shows (s_states[PLANNED], 1110) == 2);
 }
 
+/*  Whether a key wants a fold if each of its counters has a share of so many actors. */
+static bool s_wants_fold (size_t counters, size_t actors, size_t owners)
+{
+    static uint8_t names[LIMIT_FIELDS_COUNT][2];
+    object_t object = {.siblings = {calloc (counters * actors, sizeof (sibling_t)), 0}};
+    for (size_t actor = 1; actor <= actors; actor++)
+        for (size_t i = 0; i < counters; i++) {
+            bytes_write_number (names[i], i, 2);
+            object.siblings.items[object.siblings.count++] = (sibling_t){
+                .dot = {actor, i + 1}, .flags = SIBLING_SHARE, .field = bytes_view (names[i], 2)};
+        }
+    bool wanted = counter_fold_is_wanted (&object, owners + COUNTER_FOLD_SPARE_COUNT);
+    free (object.siblings.items);
+    return wanted;
+}
+
+Test (counter_share, the_counters_of_a_key_draw_on_the_same_spare_shares)
+{
+    static const struct {
+        size_t counters, owners, most; /* `most` shares of each counter want no fold yet */
+    } rows[] = {{1, 3, 11},   {2, 3, 7},    {7, 3, 5},   {8, 3, 4},
+                {1000, 1, 2}, {9000, 3, 4}, {9000, 7, 6}};
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        cr_expect_not (s_wants_fold (rows[i].counters, rows[i].most, rows[i].owners),
+                       "row %zu wants a fold too early", i);
+        cr_expect (s_wants_fold (rows[i].counters, rows[i].most + 1, rows[i].owners),
+                   "row %zu wants no fold", i);
+    }
+}
+
 Test (counter_share, the_shares_of_one_actor_from_several_lifetimes_want_a_fold)
 {
     sibling_t shares[3];
