@@ -2,6 +2,7 @@
 #include "counter.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "client.h"
 #include "messages/memory.h"
@@ -9,9 +10,10 @@
 #define KEPT_COUNT 64u
 
 typedef struct {
-    bytes_t key;     /* owned; empty: a free place */
-    bytes_t ticket;  /* owned */
-    uint64_t source; /* the number of the connection that it came on */
+    bytes_t key;       /* owned; empty: a free place */
+    bytes_t ticket;    /* owned */
+    uint64_t source;   /* the number of the connection that it came on */
+    uint64_t until_ms; /* when it is no longer fresh */
 } kept_t;
 
 struct tickets {
@@ -39,21 +41,25 @@ static void s_take (counter_t *self, cw_client_t *client, bytes_t key)
         kept_t *kept = &client->tickets->items[i];
         if (kept->key.size == 0 || !bytes_equal (kept->key, key))
             continue;
-        *self = (counter_t){bytes_take (&kept->ticket), .is_cached = true, .source = kept->source};
+        *self = (counter_t){bytes_take (&kept->ticket), .is_cached = true, .source = kept->source,
+                            .until_ms = kept->until_ms};
         s_clear (kept);
     }
 }
 
 /*  Takes ownership of the ticket. */
-static void s_keep (cw_client_t *client, const link_t *link, bytes_t key, bytes_t *ticket)
+static void s_keep (cw_client_t *client, const link_t *link, bytes_t key, bytes_t *ticket,
+                    uint64_t asked_ms)
 {
     if (!client->tickets)
         client->tickets = memory_new (1, sizeof *client->tickets);
     kept_t *kept = &client->tickets->items[client->tickets->next++ % KEPT_COUNT];
     s_clear (kept);
-    *kept = (kept_t){.key = bytes_copy (key.data, key.size),
-                     .ticket = bytes_take (ticket),
-                     .source = link_connection_id (link)};
+    *kept = (kept_t){
+        .key = bytes_copy (key.data, key.size),
+        .ticket = bytes_take (ticket),
+        .source = link_connection_id (link),
+        .until_ms = MIN (link->answered_us / 1000 + COUNTER_FRESH_MS, asked_ms + COUNTER_ASKED_MS)};
 }
 
 /*  Whether the request has no ticket, and must not be sent twice without one. A conditional
@@ -98,12 +104,12 @@ void counter_prepare (counter_t *self, cw_client_t *client, data_request_t *prep
         s_ask_ticket (prepared);
 }
 
-bool counter_drops_ticket (counter_t *self, const link_t *link)
+bool counter_drops_ticket (counter_t *self, const link_t *link, uint64_t now_ms)
 {
     if (!self->is_cached)
         return false;
     self->is_cached = false;
-    if (self->source != 0 && self->source == link_connection_id (link) &&
+    if (now_ms < self->until_ms && self->source != 0 && self->source == link_connection_id (link) &&
         !node_health_has_failed (&link->health) && !node_health_is_unresponsive (&link->health))
         return false;
     bytes_clear (&self->ticket);
@@ -111,7 +117,7 @@ bool counter_drops_ticket (counter_t *self, const link_t *link)
 }
 
 bool counter_take (counter_t *self, cw_client_t *client, size_t link, data_request_t *prepared,
-                   cw_status_t status, bytes_t ticket, bool in_doubt)
+                   cw_status_t status, bytes_t ticket, bool in_doubt, uint64_t sent_ms)
 {
     bool fetched = self->ticket.size == 0;
     if (!self->needed)
@@ -122,7 +128,8 @@ bool counter_take (counter_t *self, cw_client_t *client, size_t link, data_reque
         if (fetched)
             data_conclude (prepared, NULL, NULL);
         else
-            s_keep (client, &client->links[link], prepared->call.request.key, &self->ticket);
+            s_keep (client, &client->links[link], prepared->call.request.key, &self->ticket,
+                    sent_ms);
         return fetched;
     }
     if (fetched || in_doubt || status == CW_UNKNOWN)

@@ -379,6 +379,19 @@ static bool s_tend_beside (dispatcher_t *self, size_t link, uint64_t now_ms)
     return busy;
 }
 
+/*  Returns true if an increment has its ticket, but so little time that sending it would only turn
+ *  a clean failure into `unknown`. The job then gets that error, unless a node has refused it. */
+static bool s_refuses_late_increment (const dispatcher_t *self, dispatch_t *job, uint64_t now_ms)
+{
+    if (job->counter.ticket.size == 0 || job->in_doubt)
+        return false;
+    uint64_t silent_ms = try_limits_of (job->try_timeout_ms, TRY_ONCE, 0, 0).silent_ms;
+    bool late = now_ms + MIN (DISPATCH_LEFT_MS, silent_ms / 2) >= s_deadline (self, job);
+    if (late && !job->message)
+        dispatch_refuse (job, CW_TIMEOUT, REASON_NONE, COUNTER_LATE);
+    return late;
+}
+
 /*  Begins a try of each ready job that the window has room for. */
 static void s_dispatch (dispatcher_t *self)
 {
@@ -389,13 +402,18 @@ static void s_dispatch (dispatcher_t *self)
         uint64_t left_ms = failed && job->hedged.id == 0
                                ? MIN (DISPATCH_LEFT_MS, job->try.limits.silent_ms / 2)
                                : 0;
-        if (dispatch_withdraws (job) || now_ms + left_ms >= s_deadline (self, job)) {
+        if (dispatch_withdraws (job) || s_refuses_late_increment (self, job, now_ms) ||
+            now_ms + left_ms >= s_deadline (self, job)) {
             s_move (self, job, DISPATCH_ENDED);
             continue;
         }
         if (!s_has_room (self, job))
             return;
         request_t *request = s_prepare (self, job);
+        if (s_refuses_late_increment (self, job, now_ms)) { /* Its ticket is from the cache. */
+            s_move (self, job, DISPATCH_ENDED);
+            continue;
+        }
         if (self->blocking) {
             if (s_tend_beside (self, SIZE_MAX, now_ms))
                 self->look_ms = MIN (self->look_ms, now_ms + CONNECT_LOOK_MS);
@@ -406,7 +424,7 @@ static void s_dispatch (dispatcher_t *self)
         } else
             dispatch_choose (job, self->client, request, self->options.connections > 0, self->count,
                              MIN (self->count, self->owners_end), now_ms);
-        if (counter_drops_ticket (&job->counter, &self->client->links[job->link])) {
+        if (counter_drops_ticket (&job->counter, &self->client->links[job->link], now_ms)) {
             job->tries = 0;
             continue;
         }
@@ -466,7 +484,7 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     cw_status_t status = call_read (&self->prepared->call, head, reply, self->message);
     s_adapt_window (self, job, status, now_ms);
     if (counter_take (&job->counter, self->client, job->link, self->prepared, status, head->ticket,
-                      job->in_doubt)) {
+                      job->in_doubt, job->try.began_ms)) {
         s_go_on (self, job);
         return false;
     }

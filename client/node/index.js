@@ -90,6 +90,10 @@ class TimeLeft {
   valueOf () { return this.ms; }
 }
 
+const tooLate = () => new CartwheelError("timeout", "the time limit passed before the write was sent; nothing was changed");
+/*  The time that a further request of a call needs. With less, it would only turn a clean failure into `unknown`. */
+const marginOf = (timeout) => Math.min(RETRY_MS, limitsOf(timeout, "once", 0, 0).patience / 2);
+
 const choiceOf = (nodes, request) => ({ suits: suits(request), homes: nodes.homes(request.key), asked: new Set(), reached: new Set(), spills: false });
 
 /*  One call with its retries and failovers. */
@@ -139,7 +143,7 @@ class Call {
   async run (turn) {
     let deadline = now() + this.#timeout;
     const { patience } = limitsOf(this.#timeout, this.#kind, 0, 0);
-    const margin = Math.min(RETRY_MS, patience / 2);
+    const margin = marginOf(this.#timeout);
     const { asked, reached } = this.#choice;
     let link = turn.member?.check() ? turn.member : this.#nodes.first(this.#choice); // An add follows its ticket, and a put its read.
     this.#nodes.traffic.requests++;
@@ -235,7 +239,7 @@ class Call {
     const [received, began] = [weightOf(reply), now() - took - pinged];
     for (const terms of this.#watched) terms.needless = true;
     if (typeof reply.region === "string") link.region = reply.region;
-    if (this.#request[KEEP]) link.keepTicket(this.#request.key, reply.ticket);
+    if (this.#request[KEEP]) link.keepTicket(this.#request.key, reply.ticket, began);
     if (this.#overdue) this.#nodes.markSlow(this.#overdue.link);
     this.#nodes.served(link);
     turn.member = link.role === "learned" ? link : null;
@@ -414,7 +418,7 @@ export class Client {
       return run(() => {
         const left = began + turn.waited + ms - now();
         if (left > 0) return new TimeLeft(Math.max(left, 1), turn);
-        throw new CartwheelError("timeout", "the time limit passed before the write was sent; nothing was changed");
+        throw tooLate();
       }, (result) => this.#turns.lend(turn, result));
     });
   }
@@ -586,14 +590,19 @@ export class Client {
   async #withTicket (request, timeout, turn) {
     let ticket = await this.#nodes.first(choiceOf(this.#nodes, request)).takeTicket(request.key);
     const deadline = now() + timeout;
-    const left = () => Math.max(deadline + turn.waited - now(), 1);
-    for (let doubtful = false, ms = SHED_MS; ; ms *= 2) {
+    let doubtful = false;
+    const hasTime = (ms) => deadline + turn.waited - now() > ms + (doubtful ? 0 : marginOf(Number(timeout)));
+    const left = () => {
+      if (!hasTime(0)) throw tooLate();
+      return deadline + turn.waited - now();
+    };
+    for (let ms = SHED_MS; ; ms *= 2) {
       try {
         ticket ??= (await this.#call(ticketRequest(request), left(), turn)).ticket;
         return await this.#call({ ...request, ticket, [KEEP]: true }, left(), turn);
       } catch (error) {
         doubtful ||= error.status === "unknown" && ticket !== undefined;
-        if (!OPEN.has(error.status) || (doubtful && error[VOID]) || 2 * ms >= left()) {
+        if (!OPEN.has(error.status) || (doubtful && error[VOID]) || !hasTime(2 * ms)) {
           if (!doubtful) throw error;
           throw new CartwheelError("unknown", "the add was counted once or not at all, and no node can say which; do not add it again");
         }

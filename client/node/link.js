@@ -33,6 +33,8 @@ const SLOW_BYTES_PER_MS = 50; // a ping waits behind a large write, on a line th
 const LARGE_BYTES = 900 * 1024; // every node replies to a value below this size
 const ENVELOPE_BYTES = 256; // at most what a try and the transport add to a request
 const TICKETS = 64; // kept for one connection
+// A kept ticket is used for so long after its reply, and after its request (client/counter.h).
+const [FRESH_TICKET_MS, ASKED_TICKET_MS] = [50, 750];
 const STALLED_MS = 1000; // A handshake of this age says more than an earlier failure.
 const MOVED = "its name cannot be resolved, and its last known address leads to another cluster; check the name server";
 const UNRESOLVED = "its name cannot be resolved; check the spelling and the name server";
@@ -315,18 +317,21 @@ export class Link {
 
   forgetTickets () { this.#tickets.clear(); }
 
-  keepTicket (key, ticket) {
+  /*  `asked` is when the request that got the ticket was sent. */
+  keepTicket (key, ticket, asked) {
     if (this.#tickets.size >= TICKETS) this.#tickets.clear();
-    if (this.connected) this.#tickets.set(key.toString("latin1"), ticket);
+    const until = Math.min(now() + FRESH_TICKET_MS, asked + ASKED_TICKET_MS);
+    if (this.connected) this.#tickets.set(key.toString("latin1"), { ticket, until });
   }
 
-  /*  The kept ticket, if any. The event loop first gets to see whether the connection has ended. */
+  /*  The kept ticket, if it is fresh. The event loop first gets to see whether the connection has ended. */
   async takeTicket (key) {
     const name = key.toString("latin1");
-    const ticket = this.#tickets.get(name);
+    const kept = this.#tickets.get(name);
+    const isFresh = () => kept !== undefined && now() < kept.until;
     const connection = this.#connection;
-    if (this.#tickets.delete(name)) await this.#catchUp();
-    return connection === this.#connection ? ticket : undefined;
+    if (this.#tickets.delete(name) && isFresh()) await this.#catchUp();
+    return connection === this.#connection && isFresh() ? kept.ticket : undefined;
   }
 
   /*  Closes the link permanently. */

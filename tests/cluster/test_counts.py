@@ -127,6 +127,21 @@ class Counts(harness.Case):
                 return "ticket" in reply
             harness.wait_for(is_void, "the ticket to be void", 60)
 
+    def test_an_increment_that_begins_after_a_death_is_counted(self):
+        """The client's last reply for each key has a ticket, and the dead node has issued some of them."""
+        with Cluster(4, seeds=seeds_all, partitions=PARTITIONS) as cluster:
+            harness.wait_for(lambda: is_settled(cluster), "all slots to be in place", 120)
+            keys = [b"box %d" % number for number in range(60)]
+            with cartwheel.Client(cluster[0].client_endpoint, timeout=20) as client:
+                homes = [ask(cluster[0], 30, op="add", key=key, explain=True)["explain"][0]["node"] for key in keys]
+                victim = next(node for node in cluster.nodes[1:] if node.name in homes)
+                for key in keys:
+                    client.add(key)
+                victim.kill()
+                stale = time.monotonic() + 2 * cartwheel.link.FRESH_TICKET
+                harness.wait_for(lambda: time.monotonic() > stale, "the tickets to age")
+                self.assertEqual([client.add(key) for key in keys], [3] * len(keys))
+
     def disturb(self, cluster, adders):
         """Kills, wipes and joins in turn, with adds between any two. Returns how many of them."""
         until, turn = time.monotonic() + SECONDS, 0

@@ -265,7 +265,7 @@ class Call:
         asked = self.asked = set()
         reached: Set[Link] = set()
         patience = limits_of(int(1000 * self.timeout), self.kind, 0, 0).patience / 1000
-        margin = min(RETRY, patience / 2)
+        margin = margin_of(self.timeout)
         while not self.winner and now + (0 if self.status == "no_node" or self.overdue else margin) < deadline:
             if nodes.closed:
                 raise CartwheelError("unknown" if self.doubtful else "no_node", "the client was closed")
@@ -636,6 +636,15 @@ def unknown_add() -> CartwheelError:
                           "which; do not add it again")
 
 
+def too_late() -> CartwheelError:
+    return CartwheelError("timeout", "the time limit passed before the write was sent; nothing was changed")
+
+
+def margin_of(timeout: float) -> float:
+    """The seconds that a further request of a call needs. With less, it would only turn a clean failure into `unknown`."""
+    return min(RETRY, limits_of(int(1000 * timeout), "once", 0, 0).patience / 2000)
+
+
 def rest(nodes: Nodes, until: float) -> Try:
     """A pause."""
     return Try(nodes.current, {}, until, until)
@@ -649,14 +658,22 @@ def _counted(nodes: Nodes, request: Map, timeout: float, began: float = math.inf
     deadline = (now if nodes.running.concurrent else began) + timeout
     ticket, doubtful, pause = nodes.first(nodes.homes(key), True, now).take_ticket(key), False, SHED
     queued = began if nodes.running.concurrent else math.inf  # without a node, all queued adds end together
+
+    def margin() -> float:
+        return 0 if doubtful else margin_of(timeout)
+
+    def left() -> float:
+        seconds = deadline + nodes.running.waited - time.monotonic()
+        if seconds <= margin():
+            raise too_late()
+        return seconds
+
     while True:
         void = False
         try:
             if ticket is None:
-                left = max(deadline + nodes.running.waited - time.monotonic(), 0.001)
-                ticket = (yield from ask(nodes, ticket_request(request), left, queued))["ticket"]
-            left = max(deadline + nodes.running.waited - time.monotonic(), 0.001)
-            call = Call(nodes, {**request, "ticket": ticket}, left)
+                ticket = (yield from ask(nodes, ticket_request(request), left(), queued))["ticket"]
+            call, asked = Call(nodes, {**request, "ticket": ticket}, left()), time.monotonic()
             try:
                 found = yield from call.steps()
             finally:
@@ -664,13 +681,13 @@ def _counted(nodes: Nodes, request: Map, timeout: float, began: float = math.inf
         except CartwheelError as error:
             doubtful |= error.status == "unknown" and ticket is not None
             until = time.monotonic() + pause
-            if error.status not in OPEN or (doubtful and void) or until + pause >= deadline + nodes.running.waited:
+            if error.status not in OPEN or (doubtful and void) or until + pause + margin() >= deadline + nodes.running.waited:
                 if doubtful:
                     raise unknown_add() from None
                 raise
         else:
             assert call.server is not None
-            call.server.keep_ticket(key, found["ticket"])
+            call.server.keep_ticket(key, found["ticket"], asked)
             return found
         if not doubtful:
             ticket = None

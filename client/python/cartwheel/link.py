@@ -50,6 +50,8 @@ IDLE_S, PROBE_S, PROBES = 10, 2, 3
 LAST_DATA = struct.Struct("52xI")  # tcpi_last_data_recv, in Linux's TCP_INFO
 DESCRIPTORS = 8  # that the first socket of a context needs; libzmq aborts if some are missing
 TICKETS = 64     # kept for one connection
+# A kept ticket is used for so many seconds after its reply, and after its request (client/counter.h).
+FRESH_TICKET, ASKED_TICKET = 0.05, 0.75
 WRITES = ("put", "delete", "write", "expire", "persist")  # the ops that have a put_id
 # Each `&` of pyzmq's enums costs microseconds, and so do its multipart methods. Frames go through
 # zmq.Socket's own methods, because those of zmq.green read the events inside a message.
@@ -177,7 +179,8 @@ class Link:
     ahead_ms: Optional[int] = None  # the node's clock minus ours; None: unknown
     overrules: bool = False  # The node's last ping has offered this field of a get.
     # For the next add, by key. Only their node can settle such an add, so they end with the connection, and when a try fails.
-    tickets: Dict[bytes, bytes] = field(default_factory=dict)
+    # Each has the time until which it is fresh.
+    tickets: Dict[bytes, Tuple[bytes, float]] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
         self.name = name_of(self.endpoint)
@@ -248,14 +251,15 @@ class Link:
         self.tickets.clear()  # after a fork, two adds with the same ticket would count as one
         self._name(None)
 
-    def keep_ticket(self, key: bytes, ticket: bytes) -> None:
+    def keep_ticket(self, key: bytes, ticket: bytes, asked: float) -> None:
         if len(self.tickets) >= TICKETS:
             self.tickets.clear()
-        self.tickets[key] = ticket
+        self.tickets[key] = ticket, min(time.monotonic() + FRESH_TICKET, asked + ASKED_TICKET)
 
     def take_ticket(self, key: bytes) -> Optional[bytes]:
-        ticket = self.tickets.pop(key, None)
-        return ticket if ticket and not self.health.unresponsive and self.events() & POLLOUT else None
+        ticket, until = self.tickets.pop(key, (None, -math.inf))
+        is_fresh = time.monotonic() < until
+        return ticket if is_fresh and not self.health.unresponsive and self.events() & POLLOUT else None
 
     def is_ready(self) -> bool:
         """Whether the connection has named the client's cluster, if it must."""

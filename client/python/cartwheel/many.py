@@ -11,7 +11,7 @@ from collections import deque
 from functools import partial
 from typing import Deque, List, Optional, Union
 
-from .calls import SHED, SHED_MOST, Call, CartwheelError, Reply, Steps, ticket_request, to_reply, unknown_add
+from .calls import SHED, SHED_MOST, Call, CartwheelError, Reply, Steps, ticket_request, to_reply, too_late, unknown_add
 from .engine import Engine, Flight
 from .link import RETRY, Map
 from .threads import Caller
@@ -83,6 +83,9 @@ class Many:
             if call.write:  # The ticket's node may have ended.
                 call = self.calls[index] = Call(self.nodes, ticket_request(request), self.timeout)
             ticket = (yield from call.steps(self.until))["ticket"]
+            if time.monotonic() + self.margin >= self.until:
+                call.unsettled = True  # Another call may still prolong the batch.
+                raise too_late()
             call = self.calls[index] = Call(self.nodes, {**request, "ticket": ticket}, self.timeout)
         found = yield from call.steps(self.until)
         if not call.write:

@@ -12,7 +12,7 @@ import time
 from typing import Callable, List, Optional, Tuple
 
 from .arguments import to_bytes
-from .calls import KEY_BYTES, SHED, SHED_MOST, CartwheelError, Merge, Reply, Steps, T, about_key, ask, complete, rest
+from .calls import KEY_BYTES, SHED, SHED_MOST, CartwheelError, Merge, Reply, Steps, T, about_key, ask, complete, rest, too_late
 from .link import Map
 from .nodes import Nodes
 from .prior import Purpose, read_before
@@ -32,7 +32,7 @@ def countdown(nodes: Nodes, timeout: float, began: float) -> Callable[[], float]
     def left() -> float:
         seconds = deadline + nodes.running.waited - time.monotonic()
         if seconds <= 0:
-            raise CartwheelError("timeout", "the time limit passed before the write was sent; nothing was changed")
+            raise too_late()
         return seconds
     return left
 

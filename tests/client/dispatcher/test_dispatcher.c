@@ -172,8 +172,8 @@ Test (dispatcher, a_failed_node_takes_only_its_own_tickets_along)
     s_start (1, CW_ADD);
     s_run (UINT64_MAX);
     model.nodes[0].dead = true;
-    s_run (model.now_ms + 100);
-    for (unsigned i = 0; i < 2; i++) {
+    s_run (model.now_ms + TRAVEL_MS);
+    for (unsigned i = 2; i-- > 0;) {
         model.tasks[i] = (task_t){0};
         model.nodes[1].asked = 0;
         s_start (i, CW_ADD);
@@ -181,6 +181,41 @@ Test (dispatcher, a_failed_node_takes_only_its_own_tickets_along)
         cr_expect_eq (model.nodes[1].asked, 2 - i);
     }
     s_end ();
+}
+
+Test (dispatcher, a_cached_ticket_is_used_only_while_it_is_fresh)
+{
+    static const struct {
+        uint64_t work_ms, pause_ms;
+        unsigned requests;
+    } rows[] = {{0, COUNTER_FRESH_MS / 2, 1}, {0, COUNTER_FRESH_MS, 2}, {COUNTER_ASKED_MS, 0, 2}};
+    for (size_t i = 0; i < 9; i++) {
+        s_begin (0, "a", s_users[i / 3]);
+        model.nodes[0].work_ms = rows[i % 3].work_ms;
+        s_start (0, CW_ADD);
+        s_run (UINT64_MAX);
+        s_run (model.now_ms + rows[i % 3].pause_ms);
+        model.tasks[0] = (task_t){0};
+        model.nodes[0].asked = 0;
+        s_start (0, CW_ADD);
+        s_run (UINT64_MAX);
+        cr_expect_eq (model.nodes[0].asked, rows[i % 3].requests, "case %zu", i);
+        s_end ();
+    }
+}
+
+Test (dispatcher, an_increment_is_not_sent_at_the_end_of_its_time)
+{
+    for (size_t user = 0; user < 2; user++) {
+        s_begin (0, "a", s_users[user]);
+        s_run (model.now_ms + 100);
+        model.nodes[0].work_ms = TIMEOUT_MS - DISPATCH_LEFT_MS / 2; /* for the ticket */
+        const task_t *task = s_start (0, CW_ADD);
+        s_run (UINT64_MAX);
+        cr_expect_eq (task->call.status, CW_TIMEOUT, "%s", cw_status_name (task->call.status));
+        cr_expect_eq (model.nodes[0].asked, 1, "the increment was sent");
+        s_end ();
+    }
 }
 
 Test (dispatcher, a_cached_ticket_goes_to_no_other_node)

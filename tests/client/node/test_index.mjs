@@ -112,10 +112,33 @@ test("after a told absence, the read before a write waits only briefly for a mem
 
 test("a node's kept ticket ends with a failed try there", async (t) => {
   t.mock.getter(Link.prototype, "connected", () => true);
+  t.mock.method(performance, "now", () => 0);
   for (const [between, ticket] of [[[found()], ["u"]], [[UNAVAILABLE], [null, "v"]]]) {
     const calls = (client) => client.add("k").then(() => get(client)).catch(Object).then(() => client.add("k"));
     const { sent } = await run(calls, [counted(0, "t"), counted(1, "u"), ...between, ...ticket.map(() => counted(2, "v"))]);
     assert.deepEqual(sent("ticket").slice(3), ticket);
+  }
+});
+
+test("a kept ticket is used only while it is fresh", async (t) => {
+  let time;
+  t.mock.getter(Link.prototype, "connected", () => true);
+  t.mock.method(performance, "now", () => time);
+  for (const [age, tickets] of [[40, ["u"]], [60, [null, "v"]]]) {
+    time = 0;
+    const calls = (client) => client.add("k").then(() => { time = age; }).then(() => client.add("k"));
+    const { sent } = await run(calls, [counted(0, "t"), counted(1, "u"), ...tickets.map(() => counted(2, "v"))]);
+    assert.deepEqual(sent("ticket").slice(2), tickets);
+  }
+});
+
+test("an add is not sent at the end of its time", async (t) => {
+  let time;
+  t.mock.method(performance, "now", () => time);
+  for (const [left, more, status] of [[-1000, [], "timeout"], [50, [], "timeout"], [150, [counted(1, "u")], "ok"]]) {
+    time = 0;
+    const late = () => { time = 60000 - left; return counted(0, "t"); };
+    assert.equal((await run((client) => client.add("k"), [late, ...more])).status, status);
   }
 });
 

@@ -6,6 +6,7 @@ from unittest import mock
 from cartwheel import calls, short
 from cartwheel.arguments import Add, Get, Put
 from cartwheel.calls import CartwheelError, Times
+from cartwheel.link import POLLOUT, Answer, Link
 from scripted import SILENT, STORED, TIMEOUT, Run, found, new_nodes, refusal, run
 
 GET, PUT = Get("k").request(), Put("k", "v").request()
@@ -67,11 +68,33 @@ class Calls(unittest.TestCase):
     def test_a_node_that_has_failed_a_try_or_is_slow_loses_its_tickets(self):
         for replies, slow, kept in ([STORED], False, True), ([refusal("changed")], False, True), ([UNAVAILABLE], False, False), ([STORED], True, False):
             nodes = new_nodes()
-            nodes.current.keep_ticket(b"k", b"t")
+            nodes.current.keep_ticket(b"k", b"t", 0)
             Run(nodes, calls.about_key(nodes, PUT, TIMEOUT), replies)
             if slow:
                 nodes.slow(nodes.current, 0)
             self.assertEqual(bool(nodes.current.tickets), kept, replies)
+
+    def test_a_kept_ticket_is_used_only_while_it_is_fresh(self):
+        for took, age, ticket in (0.2, 0.04, b"t"), (0, 0.06, None), (0.8, 0, None):
+            link = new_nodes().current
+            with mock.patch("time.monotonic", return_value=100):
+                link.keep_ticket(b"k", b"t", 100 - took)
+            with mock.patch("time.monotonic", return_value=100 + age), mock.patch.object(Link, "events", return_value=POLLOUT):
+                self.assertEqual(link.take_ticket(b"k"), ticket)
+
+    def test_an_add_is_not_sent_at_the_end_of_its_time(self):
+        for left, status in (-1, "timeout"), (0.05, "timeout"), (0.15, "ok"):
+            with mock.patch("time.monotonic", return_value=0) as clock:
+                nodes = new_nodes()
+                steps = calls.add(nodes, Add("k").request(), TIMEOUT, 0.0)
+                self.assertEqual(next(steps).request["amount"], 0)
+                clock.return_value = TIMEOUT - left
+                try:
+                    self.assertEqual(steps.send(Answer(counted(0, b"t"))).request["ticket"], b"t")
+                    ended = "ok"
+                except CartwheelError as error:
+                    ended = error.status
+                self.assertEqual(ended, status, left)
 
     def test_an_add_replaces_a_void_ticket_unless_it_is_in_doubt(self):
         void = refusal("unavailable", ticket=b"")

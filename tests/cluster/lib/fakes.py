@@ -11,8 +11,9 @@ STATUSES = harness.STATUSES - harness.FINE
 GREETED = 20
 GATHERED = 100
 DELAYS = {"slow": 1.5, "sluggish": 0.2}  # seconds until such a step answers
+LATE_TICKET = 2.93  # seconds; that leaves a call of 3 s less than the 100 ms that an increment needs
 # These steps answer pings, and a probe (`ttl`) with this step. `silent` answers neither.
-PROBED = {"slow": "ok", "sluggish": "ok", "lost": "ok", "gather": "ok", "cut off": "silent", "alone": "unavailable"}
+PROBED = {"late ticket": "ok", "slow": "ok", "sluggish": "ok", "lost": "ok", "gather": "ok", "cut off": "silent", "alone": "unavailable"}
 # The refusals of a `write` by a node of 0.4.0, and by a later one beside it.
 OLDER = {"0.4.0": {"status": "bad_request", "message": "op: `write` is not an operation"},
          "mixed": {"status": "unavailable", "message": "writes with several changes need support on all members",
@@ -68,6 +69,8 @@ class FakeNode:
             step = PROBED[step] if request["op"] == "ttl" else "ok"
         elif isinstance(step, str) and step in DELAYS and request["timeout"] > 1000 * DELAYS[step]:
             self.delayed.append((time.monotonic() + DELAYS[step], (client, b"", pack(proper(request)))))
+        elif step == "late ticket":
+            self.delayed.append((time.monotonic() + LATE_TICKET, (client, b"", pack({**proper(request), "count": 0, "ticket": b"t"}))))
         for reply in self.replies(step, request):
             self.socket.send_multipart((client, b"", reply))
         return counts
