@@ -206,7 +206,8 @@
     F (TEXT, machine, 0, LIMIT_ENDPOINT_BYTES) /* as in ring_node, like `shard_of` */     \
     F (TEXT, shard_of, 0, LIMIT_NAME_BYTES) \
     F (BOOL, link_bound, 0, 1) /* `overload` says "cpu", but the network is short; only if true */ \
-    FIELDS_SAMPLES (F) /* only if it is much slower than the others */
+    FIELDS_SAMPLES (F) /* only if it is much slower than the others */ \
+    F (BOOL, empty_folder, 0, 1) /* It waits for its data (gossip/last_copy.h); only if true. */
 
 #define FIELDS_machine_status(F, L, R) /* the machines in `status` */                      \
     F (BOOL, spread, 0, 1) /* Replicas are spread over machines. */                        \
@@ -325,7 +326,7 @@
     F (U64, scrubbed, 0, UINT64_MAX) /* the end of the last scrub, in s since 1970; 0: none */ \
     F (TEXT, secret, 0, LIMIT_NAME_BYTES) /* the stage of a change, while it has two lines */   \
     F (U16, spare, 0, UINT16_MAX) /* security/spare, while that port is open */ \
-    F (TEXT, obstacle, 0, LIMIT_SENTENCE_BYTES) /* why it waits for seeds, or an old release */ \
+    F (TEXT, obstacle, 0, LIMIT_SENTENCE_BYTES) /* why it is in no cluster yet */ \
     F (U64, purge_overdue, 0, UINT64_MAX) /* s; it, its cause and member only if it is over 0 */  \
     F (TEXT, purge_cause, 0, LIMIT_NAME_BYTES)  /* purge_cause.h */ \
     F (TEXT, purge_member, 0, LIMIT_NAME_BYTES) /* that the cause names */ \
@@ -340,7 +341,8 @@
     F (U64, user, 0, INT64_MAX) /* who asks, as in gateway_status */ \
     F (U64, ownerless, 0, UINT64_MAX)   /* partitions that only fallbacks write */ \
     R (machine_status, machines) \
-    F (TEXT, second_cluster, 0, LIMIT_SENTENCE_BYTES) /* a sentence; empty: there is none */
+    F (TEXT, second_cluster, 0, LIMIT_SENTENCE_BYTES) /* a sentence; empty: there is none */ \
+    F (U64, asides, 0, UINT64_MAX) /* stores in its data folder that were set aside */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 

@@ -165,8 +165,8 @@
     R (hello, hello)                                                    \
     R (member, member)
 
-/*  If the receiver takes a member's place, `last_copies` counts that member's partitions without
- *  another known copy (actors/gossip/last_copy.h). */
+/*  If the receiver takes a member's place, `last_copies` counts the partitions in which that
+ *  member may have a write's last copy (actors/gossip/last_copy.h). */
 #define TAIL_welcome(F, L, R)                       \
     F (U32, last_copies, 0, LIMIT_PARTITIONS_COUNT) \
     F (U64, asker, 0, UINT64_MAX) /* the id under which the receiver has asked; or 0 */

@@ -42,7 +42,8 @@
     F (U64, aside, 0, UINT64_MAX)     /* bytes of the data folder that were moved aside */       \
     F (U64, cpu_us, 0, UINT64_MAX)    /* that the process has used */                              \
     F (U32, cpu_percent, 0, UINT32_MAX) /* of one processor, since the last measurement */ \
-    F (U8, advised_shards, 0, LIMIT_SHARDS_COUNT) /* 0: more shards would not help */
+    F (U8, advised_shards, 0, LIMIT_SHARDS_COUNT) /* 0: more shards would not help */ \
+    F (U64, asides, 0, UINT64_MAX) /* the number of stores in `aside` */
 
 #define FIELDS_shard_report(F, L, R) /* gossip -> monitor: for the supervisor of shards */ \
     /* It is in a cluster; only then do `state`, `shards` and `layout` hold. */           \

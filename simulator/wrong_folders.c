@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "actors/replica/metadata_store.h"
+#include "disk_faults.h"
 #include "faults.h"
 #include "messages/memory.h"
 #include "settle.h"
@@ -91,6 +92,26 @@ static void s_lose_all_owners (sim_t *sim, shelf_t *shelves)
     s_watch (sim, "last-copy", "an empty folder, though no owner of a partition has its data");
 }
 
+static void s_lose_two_owners (sim_t *sim, shelf_t *shelves)
+{
+    if (sim->plan.settings.n != 3 || sim->plan.settings.w != 2)
+        return;
+    uint32_t partition = (uint32_t) rng_below (&sim->rng_faults, sim->plan.settings.partitions);
+    node_t *wiped = &sim->nodes[slot_table_owner (sim, partition, 0)->index];
+    node_t *unmounted = &sim->nodes[slot_table_owner (sim, partition, 1)->index];
+    if (!disk_faults_may_lose (sim, wiped))
+        return;
+    s_shelve (sim, shelves, unmounted, NULL);
+    sim_pass (sim, sim->now_us + NEWS_US, false);
+    disk_faults_strike (sim, wiped, FAULT_WIPE);
+    sim_pass (sim, sim->now_us + WRONG_US, false);
+    if (s_cluster (wiped) != sim->observed.cluster)
+        sim_fail (sim, "lost-quorum", "node%zu waits, though only its own disk is lost",
+                  wiped->index + 1);
+    s_boot (sim, unmounted);
+    s_watch (sim, "lost-quorum", "an empty folder, though another owner is not rebuilt yet");
+}
+
 static void s_reuse_address (sim_t *sim, shelf_t *shelves)
 {
     size_t index = (size_t) rng_below (&sim->rng_faults, sim->plan.nodes_count);
@@ -122,7 +143,7 @@ static void s_start_copy (sim_t *sim, shelf_t *shelves)
 void wrong_folders_play (sim_t *sim)
 {
     static void (*const acts[]) (sim_t *, shelf_t *) = {s_lose_all_owners, s_reuse_address,
-                                                        s_start_copy};
+                                                        s_start_copy, s_lose_two_owners};
     shelf_t *shelves = memory_new (sim->plan.nodes_count, sizeof *shelves);
     faults_pause (sim);
     for (size_t i = 0; i < sizeof acts / sizeof acts[0]; i++) {

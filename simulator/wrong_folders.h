@@ -3,6 +3,8 @@
  *
  *  - `last-copy`: all owners of a partition have empty folders, or have set theirs aside. None of
  *    them gets its place.
+ *  - `lost-quorum`: one owner loses its disk while a second is down, and gets its place. The second
+ *    then starts on an empty folder, and does not.
  *  - `stranger`: a second cluster of the name reuses a member's name and address. It stays apart.
  *  - `older-copy`: an older copy of a stopped member's folder starts at another address, and ends.
  */

@@ -6,6 +6,7 @@
 #include "gossip_state.h"
 #include "messages/memory.h"
 #include "hello.h"
+#include "last_copy.h"
 #include "core/capabilities.h"
 #include "core/ring.h"
 #include "actors/gossip/detector/hint_news.h"
@@ -130,6 +131,7 @@ void announce_peers (gossip_t *self, effects_t *effects)
                                 .rtt_us = peer->distance_us,
                                 .mark = peer->store_watermark,
                                 .awaited = hint_news_awaited (self, peer),
+                                .empty_folder = last_copy_holds_back (self, peer),
                                 .wall_ms = peer_clock_wall_ms (peer, self->now_us)};
         }
         message->peers.at_us = self->now_us;

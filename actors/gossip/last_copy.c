@@ -1,13 +1,51 @@
 /*  last_copy.c - see last_copy.h. */
 #include "last_copy.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
+#include "core/quorum_rule.h"
 #include "messages/memory.h"
 #include "push.h"
 
-#define AGAIN_US 250000u  /* A node that declines a welcome asks again at this interval ... */
-#define PROOF_US 3000000u /* ... for as long as owners usually take to show their tables */
+#define AGAIN_US 250000u   /* A node that declines a welcome asks again at this interval ... */
+#define PROOF_US 3000000u  /* ... for as long as owners usually take to show their tables */
+#define SILENT_US 8000000u /* A waiting node greets its seeds more often than this. */
+
+/* ---- the folders of other members ---- */
+
+/*  Returns true if the last news of the peer was that an empty folder runs under its name. */
+static bool s_was_empty (const watched_peer_t *peer)
+{
+    return peer != NULL && peer->empty_us > peer->shown_us;
+}
+
+static bool s_runs_empty (const gossip_t *self, const watched_peer_t *peer)
+{
+    return s_was_empty (peer) && self->now_us - peer->empty_us < SILENT_US;
+}
+
+/*  Returns true if the slot lacks writes that it has acknowledged, or may lack them. A slot that
+ *  opens has none yet, and neither has one that its first process is filling for the first time. */
+static bool s_is_lost (const gossip_t *self, const slot_t *row)
+{
+    const watched_peer_t *peer = failure_detector_find (&self->detector, row->owner);
+    const member_t *owner = cluster_state_member (&self->table, row->owner);
+    if (row_stage (row) != STAGE_OPEN || !cluster_state_active (&self->table, row->owner))
+        return false;
+    if (peer != NULL && peer->offered_us > peer->shown_us)
+        return true;
+    return row->phase == SLOT_REBUILD && !(row->force == 1 && owner != NULL && owner->boots == 1);
+}
+
+void last_copy_hear_empty (gossip_t *self, uint64_t member)
+{
+    watched_peer_t *peer = failure_detector_edit (&self->detector, member);
+    if (peer != NULL)
+        peer->empty_us = self->now_us;
+}
+
+/* ---- the count ---- */
 
 /*  Returns true if the member owns a slot of the partition, or the table has no row of it yet. */
 static bool s_may_own (const cluster_state_t *table, uint32_t partition, uint64_t member)
@@ -38,18 +76,59 @@ static bool s_has_copy (const gossip_t *self, uint32_t partition, uint64_t membe
             continue;
         if (peer->shown_us > since_us)
             return true;
-        wanted[peer - self->detector.items] = true;
+        if (wanted != NULL)
+            wanted[peer - self->detector.items] = true;
     }
     return false;
 }
 
-uint32_t last_copy_count (gossip_t *self, uint64_t member, uint64_t since_us, effects_t *effects)
+/*  Returns true if the loss of the slot `own` would complete a write quorum of lost slots in its
+ *  region. If the whole region is empty, no folder there is left to wait for. */
+static bool s_completes_quorum (const gossip_t *self, const slot_t *own)
+{
+    bool admitted = s_is_lost (self, own), all_empty = true;
+    unsigned open = 1, lost = 1;
+    for (uint8_t slot = 0; slot < self->table.identity.n; slot++) {
+        const slot_t *row = cluster_state_newest_slot (&self->table, own->partition, slot);
+        if (row == own || row->region != own->region || row_stage (row) != STAGE_OPEN)
+            continue;
+        open++;
+        if (row->owner == own->owner || !cluster_state_active (&self->table, row->owner))
+            continue;
+        const watched_peer_t *peer = failure_detector_find (&self->detector, row->owner);
+        bool goes_first = !admitted && row->owner < own->owner && s_runs_empty (self, peer);
+        lost += s_is_lost (self, row) || goes_first;
+        all_empty &= s_is_lost (self, row) || s_was_empty (peer);
+    }
+    uint8_t w = quorum_rule_at (&self->settings, (uint8_t) open).w;
+    return w > 1 && lost >= w && !all_empty;
+}
+
+static bool s_loses_quorum (const gossip_t *self, uint32_t partition, uint64_t member)
+{
+    for (uint8_t slot = 0; slot < self->table.identity.n; slot++) {
+        const slot_t *row = cluster_state_newest_slot (&self->table, partition, slot);
+        if (row->owner == member && row_stage (row) == STAGE_OPEN && s_completes_quorum (self, row))
+            return true;
+    }
+    return false;
+}
+
+/*  `wanted` is as in s_has_copy, or NULL. */
+static uint32_t s_count (const gossip_t *self, uint64_t member, uint64_t since_us, bool *wanted)
 {
     uint32_t count = 0;
-    bool *wanted = memory_new (self->detector.count, sizeof *wanted);
     for (uint32_t partition = 0; partition < self->table.identity.partitions; partition++)
         count += s_may_own (&self->table, partition, member) &&
-                 !s_has_copy (self, partition, member, since_us, wanted);
+                 (!s_has_copy (self, partition, member, since_us, wanted) ||
+                  s_loses_quorum (self, partition, member));
+    return count;
+}
+
+uint32_t last_copy_count (gossip_t *self, uint64_t member, uint64_t since_us, effects_t *effects)
+{
+    bool *wanted = memory_new (self->detector.count, sizeof *wanted);
+    uint32_t count = s_count (self, member, since_us, wanted);
     for (size_t i = 0; count > 0 && since_us < self->now_us && i < self->detector.count; i++)
         if (wanted[i])
             push_ask_table (self, self->detector.items[i].node, effects);
@@ -57,19 +136,42 @@ uint32_t last_copy_count (gossip_t *self, uint64_t member, uint64_t since_us, ef
     return count;
 }
 
-static void s_advise (const gossip_t *self, uint32_t count, effects_t *effects)
+uint32_t last_copy_offer (gossip_t *self, uint64_t member, uint64_t since_us, effects_t *effects)
 {
+    watched_peer_t *peer = failure_detector_edit (&self->detector, member);
+    last_copy_hear_empty (self, member);
+    uint32_t count = last_copy_count (self, member, since_us, effects);
+    if (count == 0 && peer != NULL)
+        peer->offered_us = self->now_us;
+    return count;
+}
+
+bool last_copy_holds_back (const gossip_t *self, const watched_peer_t *peer)
+{
+    return !peer->reachable && s_runs_empty (self, peer) && s_count (self, peer->node, 0, NULL) > 0;
+}
+
+/* ---- the node with the empty folder ---- */
+
+bool last_copy_waits (const gossip_t *self, char *why)
+{
+    const bootstrap_t *bootstrap = &self->bootstrap;
     const char *name = self->settings.name;
-    effects_log (effects, LEVEL_ERROR,
-                 "this node waits: %s may have had the last copy of %u partitions, and this folder "
-                 "lacks them. Start the members that are down. %s. To go on without that data, "
-                 "start this node once with --lose-data, or run `cartwheel remove %s --lose-data`",
-                 name, count,
-                 self->bootstrap.guard.data_aside
-                     ? "If they wait too, save the keys of each aside-* folder with `cartwheeld "
-                       "--export`, and import them afterwards"
-                     : "If that member's folder still exists, start the member on it",
-                 name);
+    if (bootstrap->declined_us == 0 || self->now_us - bootstrap->declined_us < PROOF_US)
+        return false;
+    snprintf (why, LIMIT_SENTENCE_BYTES,
+              "%s may have had the last copy of some writes in %u partitions, and this folder "
+              "lacks them. First mount its data volume, if that is missing, and start the members "
+              "that are down. %sIf the data is gone, start this node once with --lose-data, or "
+              "run `cartwheel remove %s --lose-data`. That loses only the writes that the other "
+              "nodes have missed",
+              name, bootstrap->last_copies,
+              bootstrap->guard.data_aside
+                  ? "If they wait too, save the keys of each aside-* folder with `cartwheeld "
+                    "--export`, and import them afterwards. "
+                  : "",
+              name);
+    return true;
 }
 
 bool last_copy_defer_welcome (gossip_t *self, const welcome_t *welcome, effects_t *effects)
@@ -82,9 +184,11 @@ bool last_copy_defer_welcome (gossip_t *self, const welcome_t *welcome, effects_
     }
     if (bootstrap->declined_us == 0)
         bootstrap->declined_us = self->now_us;
-    if (self->now_us - bootstrap->declined_us < PROOF_US)
+    bootstrap->last_copies = welcome->last_copies;
+    char why[LIMIT_SENTENCE_BYTES];
+    if (!last_copy_waits (self, why))
         bootstrap->next_us = self->now_us + AGAIN_US;
     else if (gossip_may_complain (self, bytes_text ("last copy")))
-        s_advise (self, welcome->last_copies, effects);
+        effects_log (effects, LEVEL_ERROR, "this node waits: %s", why);
     return true;
 }

@@ -1,11 +1,14 @@
 /*  last_copy.h - an empty folder takes a member's place only if that member's data is elsewhere.
  *
  *  The member's real folder may be on a volume that is not mounted, on its way to another machine,
- *  or in `aside-*`. If it has a partition's last copy, a rebuild would end with nothing, and serve
- *  that. So the node stays outside, and the member stays down, until an operator decides.
+ *  or in `aside-*`. Once an empty folder has taken its place, the real one counts as an older copy.
+ *  So the node stays outside, and the member stays down, if it may have a write's last copy:
  *
- *  A READY row is no proof of a copy: its owner may have lost its folder in the same minute. The
- *  owner must also have sent its table since the node began to ask.
+ *  - No other owner of a partition has shown a copy. A READY row is no proof, because its owner may
+ *    have lost its folder in the same minute. The owner must have sent its table since the node
+ *    began to ask.
+ *  - It would be the w-th owner in its region that is lost and not yet rebuilt. An acknowledged
+ *    write may be on those w folders alone. An owner that is merely down is not lost.
  *
  *  The admitting member counts the last copies. The joining node decides, because only it knows of
  *  --lose-data.
@@ -15,12 +18,25 @@
 
 #include "gossip_state.h"
 
-/*  Counts the member's partitions of which no other owner has shown a copy after `since_us`. If
- *  that time is past, those owners are asked for their tables, so a later call may count fewer. */
+/*  Notes that a node without a cluster has the member's name, and may want its place. If several
+ *  such nodes wait, each member that has heard them all prefers the one with the lowest id. */
+void last_copy_hear_empty (gossip_t *self, uint64_t member);
+
+/*  Counts the partitions in which the member may have the last copy of a write. Only tables that
+ *  were shown after `since_us` prove a copy. If that time is past, the other owners are asked for
+ *  their tables, so a later call may count fewer. */
 uint32_t last_copy_count (gossip_t *self, uint64_t member, uint64_t since_us, effects_t *effects);
+/*  Like last_copy_count, for a welcome that offers the member's place. After a result of 0 the
+ *  member counts as lost, until its own rows say how far its rebuild has come. */
+uint32_t last_copy_offer (gossip_t *self, uint64_t member, uint64_t since_us, effects_t *effects);
+/*  Returns true if a node with an empty folder waits for this peer's place. */
+bool last_copy_holds_back (const gossip_t *self, const watched_peer_t *peer);
 
 /*  Returns true if this node must not take the member's place that the welcome offers. The node
  *  then asks again. It never declines if it has that member's salvaged records. */
 bool last_copy_defer_welcome (gossip_t *self, const welcome_t *welcome, effects_t *effects);
+/*  Returns true if this node has declined welcomes for a while. `why` (LIMIT_SENTENCE_BYTES) then
+ *  gets the reason, and what the operator can do. */
+bool last_copy_waits (const gossip_t *self, char *why);
 
 #endif

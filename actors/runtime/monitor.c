@@ -258,6 +258,7 @@ static void s_measure (monitor_t *self, uint64_t now_us, effects_t *effects)
         .disk = usage.bytes,
         .disk_free = folder_free_bytes (self->folder),
         .aside = usage.aside_bytes,
+        .asides = usage.asides,
         .cpu_us = cpu_us,
         .cpu_percent =
             over_us > 0 ? (uint32_t) ((100 * (cpu_us - self->cpu_us) + over_us / 2) / over_us) : 0,

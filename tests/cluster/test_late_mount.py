@@ -138,6 +138,12 @@ class LateMount(harness.Case):
         first.resume()
         for node in late:
             harness.wait_for(lambda: list(pathlib.Path(node.data).glob("aside-*")), "the folder to go aside", END_SECONDS)
+        # Their two newer folders may have had a write that node1 has missed, so the second node needs the operator.
+        harness.wait_for(lambda: any("this node waits: " in node.errors() for node in late), "one of them to wait", END_SECONDS)
+        [waiting] = [node for node in late if "this node waits: " in node.errors()]
+        waiting.stop()
+        waiting.arguments = ["--lose-data"]
+        waiting.launch()
         for node in late:
             harness.wait_for(lambda: ask(first, op="get", key=node.name.encode(), r=3).get("values") == [b"tea"], "the write", END_SECONDS)
 

@@ -85,7 +85,8 @@ class Recovery(installed.ShopOperator):
         [export] = self.steps("Exporting a folder that was set aside")
         done = MACHINES["db2"].run(re.search("db2# (.*)", export)[1])
         self.assertEqual(done.returncode, 3, done.stdout)  # The folder is damaged.
-        self.on("db2", CARTWHEEL + "import /root/aside-*.export.part --merge")
+        self.assertIn("warning: db2 has set aside 1 folder", self.on("db1", "cartwheel status"))
+        self.do(*self.steps("A folder was set aside"))
         self.assertEqual(self.count_keys(), KEYS)
 
 

@@ -448,7 +448,7 @@ def all_pods():
 
 
 def two_volumes():
-    """The empty pods run for a while without the one that has the data."""
+    """The empty pods run for a while without the one that has the data. Then one is admitted, and the other needs the operator."""
     before = field("pvc data-cartwheel-0 data-cartwheel-1", "..volumeName").split()
     with load.pause:  # A write that only those two have would be lost by right.
         healthy()
@@ -464,6 +464,13 @@ def two_volumes():
         until("kubectl exec cartwheel-0 -- cartwheel status | grep '^not ready.*cartwheel-2'")
     finally:
         run("kubectl scale statefulset/cartwheel --replicas 3")
+    waiting = "kubectl exec cartwheel-2 -- cartwheel status | grep -Po 'an empty data folder waits on \\Kcartwheel-[01](?=:)'"
+    until(waiting)
+    others = field("pod/cartwheel-2", ".metadata.uid"), revision()
+    until("kubectl exec cartwheel-2 -- cartwheel status | grep 'slots are being rebuilt'")
+    run(section("Two lost volumes"), survivor="cartwheel-2", pod=run(waiting))
+    healthy()
+    assert (field("pod/cartwheel-2", ".metadata.uid"), revision()) == others
     assert set(before).isdisjoint(field("pvc data-cartwheel-0 data-cartwheel-1", "..volumeName").split())
 
 

@@ -228,6 +228,8 @@ static member_status_list_t s_member_statuses (coordinator_t *self, uint8_t refu
         GIVE (member_status, member, state, bytes_text (member_state_name (members[i].state)));
         paths_describe (self, members[i].node, member);
         slow_member_describe (self, &members[i], member);
+        if (ring_peer (ring, members[i].node)->empty_folder)
+            GIVE (member_status, member, empty_folder, true);
         GIVE (member_status, member, zone, bytes_lend (members[i].zone));
         if (ring_has_regions (ring))
             GIVE (member_status, member, region, region_shown (members[i].region));
@@ -404,6 +406,7 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
         GIVE (status_reply, &status, counted, self->store_stats.counted);
     GIVE (status_reply, &status, near_limit, self->store_stats.near_limit);
     GIVE (status_reply, &status, scrubbed, self->store_stats.scrubbed);
+    GIVE (status_reply, &status, asides, self->host.asides);
     GIVE (status_reply, &status, cpu_ms, self->host.cpu_us / 1000);
     GIVE (status_reply, &status, cpu_percent, self->host.cpu_percent);
     GIVE (status_reply, &status, followers,

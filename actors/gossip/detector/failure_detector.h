@@ -56,6 +56,8 @@ typedef struct {
     bool has_data;            /* It holds a record, or may. */
     bool heard;               /* it sent a digest of its table, which had no row that ours lacks */
     uint64_t shown_us;        /* when the newest such digest was sent; 0: never */
+    uint64_t empty_us;        /* when an empty folder last used its name (last_copy.h); 0: never */
+    uint64_t offered_us;      /* when this node last let such a folder take its place; 0: never */
     uint8_t refuses;          /* which data it has no space for: REFUSES_ bits of ring.h */
     uint64_t capabilities;    /* what it knows and uses (core/capabilities.h) */
     uint32_t release;         /* of its program (core/release.h); 0: not known */

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "actors/gossip/gossip_state.h"
+#include "actors/gossip/last_copy.h"
 #include "messages/memory.h"
 #include "identity.h"
 #include "actors/gossip/hello.h"
@@ -186,7 +187,8 @@ void bootstrap_announce (const gossip_t *self, effects_t *effects)
 {
     bool seeks = bootstrap_seeks (self);
     char why[LIMIT_SENTENCE_BYTES];
-    const char *obstacle = s_awaits_seeds (self, why) ? why : "";
+    const char *obstacle =
+        s_awaits_seeds (self, why) || (seeks && last_copy_waits (self, why)) ? why : "";
     if (!seeks && self->phase != GOSSIP_IDLE)
         return;
     message_t *message = message_new (MESSAGE_no_cluster);
@@ -227,7 +229,7 @@ void bootstrap_seek (gossip_t *self, bytes_t seed, effects_t *effects)
 {
     bytes_clear (&self->bootstrap.seed);
     self->bootstrap.seed = bytes_copy (seed.data, seed.size);
-    self->bootstrap.refused_us = self->bootstrap.former_cluster = 0;
+    self->bootstrap.refused_us = self->bootstrap.declined_us = self->bootstrap.former_cluster = 0;
     bytes_clear (&self->bootstrap.target);
     s_seek (self, GOSSIP_JOINING, effects);
 }

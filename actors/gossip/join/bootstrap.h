@@ -45,6 +45,7 @@ typedef struct {
     uint64_t inquire_us;   /* the earliest time for the next inquiry */
     uint64_t explain_us;   /* the earliest time for the next line about why it waits */
     uint64_t declined_us;  /* since when it declines welcomes (last_copy.h); 0: it does not */
+    uint32_t last_copies;  /* of the last welcome that it has declined */
 } bootstrap_t;
 
 /*  Returns true if this node may found a cluster: it is the first seed or has no seeds, and

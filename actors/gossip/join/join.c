@@ -109,12 +109,23 @@ static bool s_hears (const gossip_t *self, const hello_t *hello)
     return self->node != 0 && self->phase != GOSSIP_DISSOLVING && hello_valid (hello);
 }
 
+/*  Notes a node without a cluster that may be a member with an empty folder. */
+static void s_note_namesake (gossip_t *self, const hello_t *hello)
+{
+    const member_t *taken =
+        hello->cluster == 0 ? s_namesake (self, hello->name, hello->node) : NULL;
+    if (taken != NULL && (bytes_equal (hello->gossip, taken->gossip) ||
+                          !failure_detector_reachable (&self->detector, taken->node)))
+        last_copy_hear_empty (self, taken->node);
+}
+
 /*  Handles a hello that does not make this node give up its own cluster. A node that has none yet
  *  may join the sender's. */
 static void s_consider (gossip_t *self, const hello_t *hello, bool told, effects_t *effects)
 {
     if (told || hello->cluster == 0)
         bootstrap_hear (self, hello, effects);
+    s_note_namesake (self, hello);
     strangers_inquire (self, hello, effects);
     bool stays = self->table.members_count > 1 && s_meet (self, hello) == MEET_YIELD;
     if (!stays || !gossip_may_complain (self, bytes_text ("stranger")))
@@ -292,7 +303,7 @@ static void s_decide_name (gossip_t *self, const hello_t *hello, const member_t 
         hello_refuse (self, hello, true, why, effects);
         return;
     }
-    uint32_t last_copies = last_copy_count (self, taken->node, since_us, effects);
+    uint32_t last_copies = last_copy_offer (self, taken->node, since_us, effects);
     if (last_copies == 0 && gossip_may_complain (self, hello->gossip))
         effects_log (effects, LEVEL_WARNING,
                      "%.*s (%.*s) is back with an empty folder; it rejoins as the same member",
@@ -361,7 +372,7 @@ static void s_answer_inquiry (gossip_t *self, const hello_t *hello, effects_t *e
     const member_t *taken = s_namesake (self, hello->name, hello->node);
     if (taken != NULL && bytes_equal (taken->gossip, hello->gossip))
         s_welcome (self, taken, hello->node, hello->gossip,
-                   last_copy_count (self, taken->node, self->now_us, effects), effects);
+                   last_copy_offer (self, taken->node, self->now_us, effects), effects);
 }
 
 static void s_decide (gossip_t *self, const message_t *message, effects_t *effects)

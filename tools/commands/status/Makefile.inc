@@ -1,6 +1,7 @@
 ##  Makefile.inc - the commands that show a cluster
 
 libtools_a_SOURCES += \
+	%D%/aside_note.c %D%/aside_note.h \
 	%D%/catch_up.c %D%/catch_up.h \
 	%D%/cmd_hotkeys.c \
 	%D%/cmd_monitor.c \

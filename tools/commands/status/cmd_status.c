@@ -7,6 +7,7 @@
 
 #include "client/clock.h"
 #include "tools/cli/command.h"
+#include "aside_note.h"
 #include "catch_up.h"
 #include "follower_note.h"
 #include "gateway_note.h"
@@ -130,6 +131,7 @@ static void s_print (status_reply_t *status, const json_t *view, const json_t *r
     follower_note_print (stdout, json_object_get (view, "followers"));
     gateway_note_print (stdout, view);
     restart_note_print (stdout, view);
+    aside_note_print (stdout, view);
     shard_note_print (stdout, view);
     putchar ('\n');
     free (scrubbed);
@@ -187,6 +189,7 @@ static json_t *s_describe (status_reply_t *status, bytes_t reply, const json_t *
         json_object_set_new (view, "followers", followers);
     catch_up_correct_spares (view, status, replies);
     restart_note_add (view, view, replies);
+    aside_note_add (view, replies);
     gateway_note_add (view, replies);
     shard_note_add (view, replies);
     if (status->regions.count > 0) {
@@ -311,8 +314,8 @@ const command_t command_status = {
             "would do. Each line that begins with `backup:` says how far behind a continuous "
             "backup is, or that there is none. Each line that begins with `gateway:` has a Redis "
             "or HTTP gateway. A line with `warning:` names a node or service that may not start "
-            "again. A "
-            "table of the members and their data transfers follows. It is the view of the node "
+            "again, or a node that keeps a folder which it has set aside. A table of the members "
+            "and their data transfers follows. It is the view of the node "
             "that answers, but `healthy` also needs that no other member has hints. VERSION is `-` "
             "if the answering node does not know which release "
             "a member runs; `cartwheel ping` asks each member directly.",

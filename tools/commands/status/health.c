@@ -59,6 +59,10 @@ static bool s_is_missing (const member_status_t *member)
 {
     return !member->reachable;
 }
+static bool s_has_empty_folder (const member_status_t *member)
+{
+    return !member->reachable && member->empty_folder;
+}
 static bool s_is_old (const member_status_t *member)
 {
     return release_is_old_version (member->version);
@@ -123,6 +127,8 @@ static const struct {
     {s_is_starved, HEALTH_DEGRADED, "lacks CPU time", "lack CPU time"},
     {s_has_closed_port, HEALTH_DEGRADED, "does not answer at its peer port",
      "do not answer at their peer port"},
+    {s_has_empty_folder, HEALTH_DEGRADED, "waits for its data volume",
+     "wait for their data volumes"},
     {s_is_missing, HEALTH_DEGRADED, "is down", "are down"},
     {shortage_is_disk, HEALTH_DEGRADED, "is overloaded, and refuses requests: disks are too slow",
      "are overloaded, and refuse requests: disks are too slow"},
@@ -327,6 +333,15 @@ void health_note_replicas (FILE *out, const status_reply_t *status)
     free (view.sorted);
 }
 
+/*  Advises on members that wait with an empty folder. The harmless step comes first. */
+static void s_note_empty_folders (FILE *out, const view_t *view)
+{
+    if (s_name (out, view, "; an empty data folder waits on ", s_has_empty_folder) > 0)
+        fputs (": first mount the data volume there, and start the nodes that are down. If the "
+               "disk is gone, confirm the loss with --lose-data, as in recovery.md#the-last-copy",
+               out);
+}
+
 /*  Reports stalled stores, closed peer ports, and members that cannot reach each other. */
 static void s_note_paths (FILE *out, const view_t *view)
 {
@@ -399,6 +414,24 @@ static void s_note_releases (FILE *out, const view_t *view)
         s_name (out, view, "; releases before 0.9.0 run on ", s_is_old);
 }
 
+/*  Names the members that rebuild slots, and the first member that a rebuild here waits for. */
+static void s_note_rebuilds (FILE *out, const view_t *view)
+{
+    const status_reply_t *status = view->status_reply;
+    s_name (out, view, "; slots are being rebuilt at ", s_is_rebuilding);
+    for (size_t i = 0; i < status->transfers.count; i++) {
+        bytes_t awaited = status->transfers.items[i].waits;
+        if (awaited.size == 0)
+            continue;
+        const member_status_t *member = s_member (status, awaited);
+        fputs ("; a rebuild here waits for ", out);
+        print_escaped (out, awaited, false);
+        fputs (", which may have the only copy of some writes", out);
+        fputs (member && (member->reachable || member->empty_folder) ? "" : ": start it", out);
+        break;
+    }
+}
+
 /*  Writes the problems other than unreachable members, each after "; ". */
 static void s_note (FILE *out, const view_t *view)
 {
@@ -415,6 +448,7 @@ static void s_note (FILE *out, const view_t *view)
         else
             print_escaped (out, status->second_cluster, false);
     }
+    s_note_empty_folders (out, view);
     s_note_releases (out, view);
     if (s_name (out, view, "; overloaded: requests are refused on ", shortage_is_disk) > 0)
         fputs (", because disks are too slow: add memory, faster disks or nodes", out);
@@ -444,18 +478,7 @@ static void s_note (FILE *out, const view_t *view)
     if (HAS (status_reply, status, counted))
         fprintf (out, "; %" PRIu32 " %% of the keys on this node are counted so far",
                  status->counted);
-    s_name (out, view, "; slots are being rebuilt at ", s_is_rebuilding);
-    for (size_t i = 0; i < status->transfers.count; i++) {
-        bytes_t awaited = status->transfers.items[i].waits;
-        if (awaited.size == 0)
-            continue;
-        const member_status_t *member = s_member (status, awaited);
-        fputs ("; a rebuild here waits for ", out);
-        print_escaped (out, awaited, false);
-        fputs (", which may have the only copy of some writes", out);
-        fputs (member && member->reachable ? "" : ": start it", out);
-        break;
-    }
+    s_note_rebuilds (out, view);
     if (s_name (out, view, "; limits/hints is reached on ", s_has_full_hints) > 0)
         fputs (", so no more hints are kept there, and nodes that are down will take longer to "
                "catch up",
@@ -503,7 +526,7 @@ static health_t s_unready (FILE *out, const view_t *view, const char *node, cons
                                                                       : HEALTH_NOT_READY;
 }
 
-/*  Whether the only problem is that the cluster never had enough members for a quorum. */
+/*  Whether the only problem is that the cluster has too few members for a quorum. */
 static bool s_is_young (const view_t *view)
 {
     const status_reply_t *status = view->status_reply;

@@ -99,6 +99,8 @@ static const metric_t s_metrics[] = {
      "Writes that have grown a key to 80 % of a limit or more."},
     {"scrub_end_timestamp_seconds", false, true, "scrubbed",
      "When the node last finished reading all its pages."},
+    {"aside_folders", false, true, "asides",
+     "Damaged or outdated stores that the node has set aside, and keeps in its data folder."},
 };
 
 static void s_head (FILE *out, const char *name, const char *type, const char *help)

@@ -244,6 +244,13 @@ groups:
         annotations:
           summary: "A key is near a limit, at which writes fail; the log of {{ $labels.node }} names it"
 
+      - alert: CartwheelFolderSetAside
+        expr: cartwheel_aside_folders > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} has set a folder aside, which may have writes that the cluster lacks; see recovery.md#a-folder-was-set-aside"
+
       - alert: CartwheelErrors
         # Here and below, the range is shorter than `for`, so that one burst cannot fire the alert.
         expr: |

@@ -59,6 +59,15 @@ static void s_check (const health_case_t *row)
         cr_expect_eq (health_serves (&status), row->health != HEALTH_UNAVAILABLE, "%s", row->line);
 }
 
+Test (health, an_empty_folder_waits_for_its_volume)
+{
+    s_check (&(health_case_t){
+        HEALTH_DEGRADED,
+        "degraded: ...not node3; an empty data folder waits on node3: first mount...--lose-data...",
+        "node3 waits for its data volume. ...",
+        .members[2] = {.state = TEXT ("up"), .empty_folder = true}});
+}
+
 Test (health, without_a_fault)
 {
     static const health_case_t cases[] = {

@@ -354,6 +354,22 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: 'cartwheel_aside_folders{node="node1"}'
+        values: 0x10 1x10 0x10
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: CartwheelFolderSetAside
+      - eval_time: 18m
+        alertname: CartwheelFolderSetAside
+        exp_alerts:
+          - exp_labels: {severity: warning, node: node1}
+            exp_annotations:
+              summary: "node1 has set a folder aside, which may have writes that the cluster lacks; see recovery.md#a-folder-was-set-aside"
+      - eval_time: 25m
+        alertname: CartwheelFolderSetAside
+
+  - interval: 1m
+    input_series:
       - series: 'cartwheel_purge_overdue_seconds{node="node1"}'
         values: 0x4 86400x1 0x3 1800x9 7200x10 # First the node starts before the others.
     alert_rule_test:
