@@ -250,6 +250,16 @@ class Script(harness.Case):
         said = self.run_script("status", folder, "node1", status=FAILED).stderr
         self.assertIn("node1 says unavailable: no key can be read or written", said)
 
+    def test_a_folder_with_too_few_nodes_for_a_quorum_starts(self):
+        """The other members may run from other folders, and join later."""
+        folder, _ = self.three()
+        self.run_script("stop", folder, status=DONE)
+        shutil.rmtree(os.path.join(folder, "data"))
+        for name in "node2.cfg", "node3.cfg":
+            os.unlink(os.path.join(folder, name))
+        self.run_script("start", folder, status=DONE)
+        self.assertIn("\nunavailable: no key can be read or written", self.run_script("status", folder, status=DONE).stdout)
+
     def test_a_start_that_takes_too_long_stops_no_owner(self):
         """A node without its disk waits for all who have its data, and one of them is down."""
         folder, _ = self.three()

@@ -123,7 +123,7 @@ class Commands(ClusterCase):
         self.assertIn("move its data folder aside", self.run_on(second, "join", first.gossip, status=REFUSED).err)
         cluster.wait_ready([first], members=["node1"])
         self.assertEqual(self.run_on(first, "get", "k", "--r", "1").out, b"v\n")
-        self.assertRegex(self.run_on(first, "status").out, rb"\Adegraded: cluster test has 1 member, but a read needs 2 and a write 2: ")
+        self.assertRegex(self.run_on(first, "status").out, rb"\Aunavailable: no key can be read or written; degraded: cluster test has 1 member, but a read needs 2 and a write 2: ")
         cluster.stop()
 
     def test_one_node_dies(self):

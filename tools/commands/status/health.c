@@ -586,7 +586,7 @@ static health_t s_ready (FILE *out, const view_t *view, const char *node, const 
     char *words;
     health_t health = s_trouble (view, &words);
     free (words);
-    if (HAS (status_reply, status, unreadable) && !health_serves (status) && !s_is_young (view)) {
+    if (HAS (status_reply, status, unreadable) && !health_serves (status)) {
         health = HEALTH_UNAVAILABLE;
         fputs ("unavailable: ", out);
         s_suffer (out, status);

@@ -59,6 +59,15 @@ static void s_check (const health_case_t *row)
         cr_expect_eq (health_serves (&status), row->health != HEALTH_UNAVAILABLE, "%s", row->line);
 }
 
+Test (health, too_few_members_serve_no_key)
+{
+    s_check (&(health_case_t){
+        HEALTH_UNAVAILABLE,
+        "unavailable: no key can be read or written; degraded: cluster three has 1 member...",
+        "The cluster has too few nodes. ...", .members = {[1] = IS ("left"), [2] = IS ("left")},
+        .status = {.unreadable = 256, .unwritable = 256}});
+}
+
 Test (health, an_empty_folder_waits_for_its_volume)
 {
     s_check (&(health_case_t){

@@ -329,7 +329,7 @@ class Starting(harness.Case):
     def test_too_few_members(self):
         """A node without trouble of its own is not all that a cluster needs."""
         with Cluster(1, interval=200, n=2, r=2, w=2) as cluster, Web(cluster[0]) as web:
-            self.assertIn("has 1 member, but a read needs 2", web.wait_state("degraded")["health"])
+            self.assertIn("has 1 member, but a read needs 2", web.wait_state("unavailable")["health"])
 
 
 if __name__ == "__main__":
