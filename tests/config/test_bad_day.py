@@ -185,7 +185,7 @@ class BadDay(installed.ShopOperator):
         token = self.on("ops", "grep -o 'cwu1_.*' /etc/cartwheel/redis-shop.env")
         self.tokens = [token]
         self.do(*(line.replace("redis", "http") + "\n" for line in re.findall(r"(?m)^app# .*", production)))
-        join, retire = self.steps("day-two.md", "Grow, and retire machines")
+        join, retire = self.steps("day-two.md", "Scale out, and decommission machines")
         self.do(join, *re.findall(r"(?m)^db4,db5,db6# sed.*\n", retire))
         for name in OLD:  # so that they start even if db4 refuses them
             self.on(name, "sed -i 's/,10.77.0.4//' /etc/cartwheel/node.env")

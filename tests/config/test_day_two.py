@@ -76,7 +76,7 @@ class DayTwo(installed.ShopOperator):
         follow(*sections.pop("Replace a machine"))
         self.restart_all("db1", "db2", "db4")
 
-        follow(*sections.pop("Grow, and retire machines"))
+        follow(*sections.pop("Scale out, and decommission machines"))
         for name in "db1", "db2":
             MACHINES[name].close()
         self.restart_all(*last)
@@ -107,7 +107,7 @@ class DayTwo(installed.ShopOperator):
         self.on("db4", "cartwheel --timeout 20000 put cart:anna nothing")
         said = MACHINES["ops"].run("cartwheel import /var/lib/cartwheel-backup/shop --at end --merge").stdout
         self.assertIn("has its token in /etc/cartwheel/backup-shop.env", said)
-        follow(*(block.replace("10m ago", moment) for block in sections.pop("Restore one key")))
+        follow(*(block.replace("10m ago", moment) for block in sections.pop("Restore one key to a point in time")))
         self.restart_all(*last)
         self.assertEqual(self.on("db4", "cartwheel --timeout 20000 get cart:anna"), "milk")
 
