@@ -364,7 +364,8 @@ static void s_ring (antientropy_t *self, const event_t *event, effects_t *effect
     s_review (self, event, effects);
     size_t now = rebuild_lacking (&self->rebuild);
     if (before == 0 && now > 0)
-        effects_log (effects, LEVEL_NOTICE, "rebuilding %zu slots from their other replicas", now);
+        effects_log (effects, LEVEL_NOTICE, "rebuilding %zu %s other replicas", now,
+                     now == 1 ? "slot from its" : "slots from their");
     else if (before > 0 && now == 0)
         effects_log (effects, LEVEL_NOTICE, "all slots are rebuilt");
 }
