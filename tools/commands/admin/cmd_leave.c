@@ -143,6 +143,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     transfer_progress_begin (&leaving.progress, "leaving");
     while ((result = s_look (&leaving, client)) == COMMAND_DONE && !leaving.left && !leaving.stays)
         nanosleep (&(struct timespec){.tv_nsec = LEAVE_LOOK_MS * 1000000L}, NULL);
+    if (leaving.left)
+        transfer_progress_complete (&leaving.progress);
     transfer_progress_end (&leaving.progress);
     if (result != COMMAND_DONE) {
         command_say (

@@ -76,6 +76,13 @@ static void s_print (transfer_progress_t *self, double seconds)
     self->shown = self->terminal;
 }
 
+void transfer_progress_complete (transfer_progress_t *self)
+{
+    self->last.slots = self->last.moving_slots = 0;
+    if (self->shown)
+        s_print (self, transfer_progress_seconds (self));
+}
+
 bool transfer_progress_show (transfer_progress_t *self, reading_t reading)
 {
     double now_s = s_now ();

@@ -33,6 +33,8 @@ typedef struct {
 } transfer_progress_t;
 
 void transfer_progress_begin (transfer_progress_t *self, const char *title);
+/*  The change is complete: fills the bar, if one is shown. */
+void transfer_progress_complete (transfer_progress_t *self);
 /*  Ends the bar. */
 void transfer_progress_end (transfer_progress_t *self);
 

@@ -243,7 +243,9 @@ static command_exit_t s_follow (transfer_wait_t self, cw_client_t *client, const
         *followed = (transfer_wait_result_t){.members = outlook.members,
                                              .slots = outlook.slots,
                                              .seconds = transfer_progress_seconds (&self.progress)};
-        if (result == COMMAND_DONE && !complete) {
+        if (result == COMMAND_DONE && complete)
+            transfer_progress_complete (&self.progress);
+        else if (result == COMMAND_DONE) {
             if (outlook.reading.slots < outlook.reading.moving_slots)
                 outlook.reading.slots = outlook.reading.moving_slots;
             if (transfer_progress_show (&self.progress, outlook.reading))
@@ -313,7 +315,9 @@ command_exit_t transfer_wait_replicas (const options_t *options, cw_client_t *cl
         held_s = outlook.holds || outlook.members == 0 ? now_s : held_s;
         away = now_s - answered_s > AWAY_S;
         lost = now_s - held_s > SPREAD_S;
-        if (!outlook.complete)
+        if (outlook.complete)
+            transfer_progress_complete (&self.progress);
+        else
             s_show_steps (&self, &outlook, &said);
         free (outlook.missing);
         free (outlook.obstacle);

@@ -31,3 +31,20 @@ Test (transfer_progress, shows_slots_rate_and_time_left)
         cases_expect ("a reading", row->wanted);
     }
 }
+
+Test (transfer_progress, a_complete_change_leaves_a_full_bar)
+{
+    for (int terminal = 0; terminal < 2; terminal++) {
+        transfer_progress_t progress;
+        transfer_progress_begin (&progress, "leave");
+        progress.terminal = terminal;
+        capture_t printed = capture_begin (stderr);
+        transfer_progress_show (&progress, (reading_t){30, 2, 0, 1});
+        transfer_progress_complete (&progress);
+        transfer_progress_end (&progress);
+        capture_end (&printed, true);
+        cases_expect ("the end",
+                      terminal ? "...30 of 30 slots to go...#] 0 of 30 slots to go, 0 moving..."
+                               : "");
+    }
+}
