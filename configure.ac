@@ -72,7 +72,6 @@ dnl ---- the shim ----
 AC_ARG_ENABLE([syscall-shim],
     [AS_HELP_STRING([--disable-syscall-shim], [pass all system calls of libzmq to the kernel])],
     [], [enable_syscall_shim=yes])
-AS_IF([test "$enable_asan" = yes || test "$enable_tsan" = yes], [enable_syscall_shim=no])
 dnl The shim finds the C library's functions with dlsym, which finds none in a static program.
 AS_IF([test "$enable_syscall_shim" = yes], [
     AC_SEARCH_LIBS([dlsym], [dl])
@@ -99,33 +98,44 @@ dnl Since version 6, its name in pkg-config is msgpack-c.
 PKG_CHECK_EXISTS([msgpack-c], [cartwheel_msgpack=msgpack-c], [cartwheel_msgpack=msgpack])
 cartwheel_library([MSGPACK], [$cartwheel_msgpack >= 3.1], [msgpack-c], [libmsgpack-dev])
 cartwheel_library([XXHASH], [libxxhash >= 0.8], [libxxhash], [libxxhash-dev])
-cartwheel_library([MICROHTTPD], [libmicrohttpd >= 0.9.75 gnutls], [libmicrohttpd with GnuTLS], [libmicrohttpd-dev])
-cartwheel_library([EVENT], [libevent_core >= 2.1.12 libevent_openssl], [libevent], [libevent-dev])
-cartwheel_library([OPENSSL], [openssl >= 1.1.1], [OpenSSL], [libssl-dev])
 cartwheel_library([JANSSON], [jansson >= 2.13], [jansson], [libjansson-dev])
 cartwheel_library([ZSTD], [libzstd >= 1.4], [zstd], [libzstd-dev])
-dnl The scripts of Redis are written for Lua 5.1, which later versions do not run alike.
-PKG_CHECK_EXISTS([lua-5.1], [cartwheel_lua=lua-5.1], [cartwheel_lua=lua5.1])
-cartwheel_library([LUA], [$cartwheel_lua >= 5.1.5], [Lua 5.1], [liblua5.1-0-dev])
-cartwheel_library([CJSON], [lua5.1-cjson >= 2.1], [Lua CJSON], [lua-cjson-dev])
-cartwheel_library([BITOP], [lua5.1-bitop], [Lua BitOp], [lua-bitop-dev])
 
 AC_CHECK_LIB([csv], [csv_parse], [AC_SUBST([CSV_LIBS], [-lcsv])],
     [AC_MSG_ERROR([libcsv is missing; on Debian: apt-get install libcsv-dev])])
 
-AC_CHECK_LIB([hiredis], [redisConnect], [AC_SUBST([HIREDIS_LIBS], [-lhiredis])],
-    [AC_MSG_ERROR([hiredis is missing; on Debian: apt-get install libhiredis-dev])])
-
-m4_define([cartwheel_no_db], [AC_MSG_ERROR([Berkeley DB 5.3 is missing; on Debian: apt-get install libdb5.3-dev])])
-AC_CHECK_HEADER([db.h], [], [cartwheel_no_db])
-AC_CHECK_LIB([db], [db_env_create], [DB_LIBS=-ldb], [cartwheel_no_db])
-AC_SUBST([DB_LIBS])
-AC_MSG_CHECKING([for Berkeley DB 5.3])
-AC_COMPILE_IFELSE([AC_LANG_SOURCE([[#include <db.h>
+dnl The store relies on the internals of Berkeley DB 5.3. Where a system has several versions, as
+dnl Arch does, db.h and -ldb are the newest.
+AC_MSG_CHECKING([for the header of Berkeley DB 5.3])
+cartwheel_saved_CPPFLAGS=$CPPFLAGS cartwheel_db=no
+for cartwheel_folder in '' /usr/include/db5.3 /usr/include/db53 /usr/include/libdb; do
+    AS_IF([test -n "$cartwheel_folder"], [CPPFLAGS="-I$cartwheel_folder $cartwheel_saved_CPPFLAGS"])
+    AC_COMPILE_IFELSE([AC_LANG_SOURCE([[#include <db.h>
 #if DB_VERSION_MAJOR != 5 || DB_VERSION_MINOR != 3
 #error another version
-#endif]])], [AC_MSG_RESULT([yes])], [AC_MSG_RESULT([no])
-    cartwheel_no_db])
+#endif]])], [cartwheel_db=${cartwheel_folder:-yes}; break])
+done
+AC_MSG_RESULT([$cartwheel_db])
+AS_IF([test "$cartwheel_db" = no],
+    [AC_MSG_ERROR([Berkeley DB 5.3 is missing; on Debian: apt-get install libdb5.3-dev; elsewhere, name the folder of its db.h in CPPFLAGS])])
+dnl A library without a version in its name is asked for it. A cross build cannot ask, and leaves
+dnl that to the node's start.
+m4_define([cartwheel_db_program], [AC_LANG_PROGRAM([[#include <db.h>]],
+    [[int major, minor, patch; db_version (&major, &minor, &patch); return major != 5 || minor != 3;]])])
+AC_MSG_CHECKING([for the library of Berkeley DB 5.3])
+cartwheel_saved_LIBS=$LIBS DB_LIBS=
+for cartwheel_db in -ldb-5.3 -ldb5.3 -ldb; do
+    LIBS="$cartwheel_db $cartwheel_saved_LIBS"
+    AC_LINK_IFELSE([cartwheel_db_program], [], [continue])
+    AS_IF([test "$cartwheel_db" = -ldb], [AC_RUN_IFELSE([cartwheel_db_program], [], [continue], [:])])
+    DB_LIBS=$cartwheel_db
+    break
+done
+LIBS=$cartwheel_saved_LIBS
+AC_MSG_RESULT([${DB_LIBS:-no}])
+AS_IF([test -z "$DB_LIBS"],
+    [AC_MSG_ERROR([the library of Berkeley DB 5.3 is missing, and no other version will do; on Debian: apt-get install libdb5.3-dev; elsewhere, name its folder in LDFLAGS])])
+AC_SUBST([DB_LIBS])
 
 dnl Edits the lines of `cartwheel shell`, which goes without it too. BSD licence.
 PKG_CHECK_MODULES([EDIT], [libedit >= 3.1], [EDIT_CFLAGS="$EDIT_CFLAGS -DHAVE_LIBEDIT"], [:])
@@ -146,6 +156,53 @@ AS_IF([test "$enable_lto" = yes], [
     AC_MSG_RESULT([$enable_lto])
 ])
 AM_CONDITIONAL([LTO], [test "$enable_lto" = yes])
+
+dnl ---- the gateways ----
+
+AC_ARG_ENABLE([gateways],
+    [AS_HELP_STRING([--disable-gateways],
+        [leave out the commands redis, http and web, --redis of import and export, and their libraries;
+         by default they are left out only if a library is missing])],
+    [], [enable_gateways=check])
+AS_CASE([$enable_gateways], [yes | no | check], [],
+    [AC_MSG_ERROR([--enable-gateways takes yes or no, not '$enable_gateways'])])
+cartwheel_lacking= cartwheel_packages=
+dnl cartwheel_lacks(NAME, DEBIAN_PACKAGE)
+m4_define([cartwheel_lacks],
+    [cartwheel_lacking="${cartwheel_lacking:+$cartwheel_lacking, }$1" cartwheel_packages="$cartwheel_packages $2"])
+m4_define([cartwheel_gateway_library], [PKG_CHECK_MODULES([$1], [$2], [], [cartwheel_lacks([$3], [$4])])])
+dnl cartwheel_lua_module(VARIABLE, PKG_CONFIG_NAME, NAME, DEBIAN_PACKAGE, MODULE). Only Debian's
+dnl family has Lua's modules as libraries. Elsewhere the module's own file is linked.
+m4_define([cartwheel_lua_module], [PKG_CHECK_MODULES([$1], [$2], [], [
+    for cartwheel_folder in $cartwheel_lua_folders; do
+        AS_IF([test -z "$$1_LIBS" && test -f "$cartwheel_folder/$5.so"], [$1_LIBS=$cartwheel_folder/$5.so])
+    done
+    cartwheel_saved_LIBS=$LIBS
+    LIBS="$$1_LIBS $LUA_LIBS -lm $LIBS"
+    AC_CHECK_FUNC([luaopen_$5], [], [cartwheel_lacks([$3], [$4])])
+    LIBS=$cartwheel_saved_LIBS])])
+AS_IF([test "$enable_gateways" != no], [
+    cartwheel_gateway_library([MICROHTTPD], [libmicrohttpd >= 0.9.75 gnutls], [libmicrohttpd with GnuTLS], [libmicrohttpd-dev])
+    cartwheel_gateway_library([EVENT], [libevent_core >= 2.1.12 libevent_openssl], [libevent], [libevent-dev])
+    cartwheel_gateway_library([OPENSSL], [openssl >= 1.1.1], [OpenSSL], [libssl-dev])
+    AC_CHECK_HEADER([hiredis/hiredis.h], [AC_CHECK_LIB([hiredis], [redisConnect], [HIREDIS_LIBS=-lhiredis])])
+    AS_IF([test -z "$HIREDIS_LIBS"], [cartwheel_lacks([hiredis], [libhiredis-dev])])
+    dnl The scripts of Redis are written for Lua 5.1, which later versions do not run alike.
+    for cartwheel_lua in lua-5.1 lua51 lua5.1; do
+        PKG_CHECK_EXISTS([$cartwheel_lua], [break])
+    done
+    cartwheel_gateway_library([LUA], [$cartwheel_lua >= 5.1.5], [Lua 5.1], [liblua5.1-0-dev])
+    cartwheel_lua_folders="$($PKG_CONFIG --variable=INSTALL_CMOD $cartwheel_lua 2>/dev/null)
+        $($PKG_CONFIG --variable=libdir $cartwheel_lua 2>/dev/null)/lua/5.1 /usr/local/lib/lua/5.1 /usr/local/lib64/lua/5.1"
+    cartwheel_lua_module([CJSON], [lua5.1-cjson >= 2.1], [Lua CJSON], [lua-cjson-dev], [cjson])
+    cartwheel_lua_module([BITOP], [lua5.1-bitop], [Lua BitOp], [lua-bitop-dev], [bit])
+])
+AC_SUBST([HIREDIS_LIBS])
+AS_IF([test -n "$cartwheel_lacking" && test "$enable_gateways" = yes],
+    [AC_MSG_ERROR([the gateways need libraries that are missing: $cartwheel_lacking; on Debian: apt-get install$cartwheel_packages; or build only the store, with configure --disable-gateways])])
+AS_IF([test -n "$cartwheel_lacking" || test "$enable_gateways" = no], [HAS_GATEWAYS=no], [HAS_GATEWAYS=yes])
+AC_SUBST([HAS_GATEWAYS])
+AM_CONDITIONAL([GATEWAYS], [test "$HAS_GATEWAYS" = yes])
 
 dnl ---- the service ----
 
@@ -184,6 +241,12 @@ AC_OUTPUT
 
 AS_IF([test "$have_criterion" = no],
     [AC_MSG_NOTICE([Criterion is missing: this builds all programs, but not the tests; on Debian: apt-get install libcriterion-dev])])
+
+dnl A warning, because --quiet hides a notice.
+AS_IF([test -n "$cartwheel_lacking"],
+    [AC_MSG_WARN([this build leaves out the gateways: the commands redis, http and web with its metrics, and --redis of import and export.
+They need libraries that are missing: $cartwheel_lacking.
+On Debian: apt-get install$cartwheel_packages; then run configure again.])])
 
 dnl autoconf's last act is to remove a file called core, and complains when it finds our folder of that name.
 trap 0

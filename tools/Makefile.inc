@@ -7,7 +7,7 @@ libtools_a_SOURCES =
 nodist_libtools_a_SOURCES =
 # The tools use the node's histogram and random generator; -lm is for the charts.
 tools_libraries = libtools.a libactors.a libsimulator.a libcore.a libstore.a $(client_libraries) \
-	$(MICROHTTPD_LIBS) $(EVENT_LIBS) $(OPENSSL_LIBS) $(EDIT_LIBS) -lm
+	$(EDIT_LIBS) -lm
 cartwheel_LDADD = $(tools_libraries)
 EXTRA_DIST += \
 	%D%/README.md \
@@ -42,12 +42,12 @@ uninstall-completion:
 
 # A Debian package, from this build.
 CLEANFILES += *.deb
-package: lto
+package: need-gateways lto
 	$(SHELL_FOR_TESTS) $(srcdir)/%D%/package . .
 
 # All that a release needs, in release/. A refusal comes before the long build.
 release_script = CROSS='$(CROSS)' PYTHON3='$(PYTHON3)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/release
-release:
+release: need-gateways
 	@$(release_script) --check .
 	$(MAKE) $(AM_MAKEFLAGS) lto
 	rm -rf release

@@ -1,6 +1,9 @@
 ##  Makefile.inc - the simulator as a program, and the mistakes that it has to find
 
+# It runs the code of the Redis gateway too.
+if GATEWAYS
 test_programs += %D%/sim
+endif
 %C%_sim_SOURCES = \
 	%D%/gateway_machine.c %D%/gateway_machine.h \
 	%D%/gateway_process.c %D%/gateway_process.h \

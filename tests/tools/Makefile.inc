@@ -26,7 +26,9 @@ include %D%/commands/status/Makefile.inc
 include %D%/commands/tour/Makefile.inc
 include %D%/common/Makefile.inc
 include %D%/daemon/Makefile.inc
+if GATEWAYS
 include %D%/gateways/http/Makefile.inc
 include %D%/gateways/redis/Makefile.inc
 include %D%/gateways/shared/Makefile.inc
 include %D%/gateways/web/Makefile.inc
+endif

@@ -26,6 +26,7 @@
 #include "tools/backup/folder/follow_export.h"
 #include "tools/backup/shared/prefix_list.h"
 #include "tools/backup/redis/redis_export.h"
+#include "tools/backup/shared/redis_options.h"
 #include "tools/cli/key_scan.h"
 
 #define CONNECTIONS 4u
@@ -417,7 +418,7 @@ static const option_t s_options[] = {
      .non_empty = true},
     MEMBER_FILE_OPTION,
     {"--redis", "URL", "write the keys to this Redis, instead of a FILE", .once = true},
-    REDIS_MOVE_OPTIONS,
+    REDIS_OPTIONS,
     {0},
 };
 

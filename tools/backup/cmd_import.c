@@ -24,6 +24,7 @@
 #include "tools/backup/shared/import_limits.h"
 #include "core/key/import_plan.h"
 #include "tools/backup/redis/redis_import.h"
+#include "tools/backup/shared/redis_options.h"
 #include "tools/backup/text/text_import.h"
 #include "tools/backup/restore/moment_import.h"
 
@@ -452,6 +453,8 @@ static const char *s_check_usage (const options_t *options)
         return "--expires-from and --ttl-from cannot be used together";
     if (!options->count && !s_is_text (options) && !options_given (options, "--redis"))
         return "missing FILE";
+    if (options_given (options, "--exclude") && !options_given (options, "--redis"))
+        return "--exclude requires --redis";
     return redis_import_check (options);
 }
 
@@ -484,7 +487,7 @@ static const option_t s_options[] = {
     {"--encoding", "NAME",
      .help = "encoding of a file that is not UTF-8 or UTF-16, such as windows-1252"},
     {"--redis", "URL", "copy the keys of this Redis, instead of a FILE", .once = true},
-    REDIS_MOVE_OPTIONS,
+    REDIS_OPTIONS,
     {"--at", "TIME", "restore a continuous backup as of TIME, or `end`", .once = true},
     {"--undo", "FOLDER", "with --at, save what is replaced in this new folder", .non_empty = true,
      .once = true},

@@ -158,6 +158,12 @@ int main (int argc, char *argv[])
         help_complete (argc - 2, argv + 2);
         return COMMAND_DONE;
     }
+    /* A command that the build has left out does not know its options, so this comes first. */
+    const command_t *command = options_find_command (argc - 1, argv + 1);
+    if (command && !command->run) {
+        command_say ("%s", command->help);
+        return COMMAND_USAGE;
+    }
     options_t options;
     bool parsed = options_parse (&options, argc - 1, argv + 1) == 0;
     command_exit_t result = parsed ? s_dispatch (&options) : COMMAND_USAGE;

@@ -10,15 +10,18 @@ unit_tests += %D%/unit
 	%D%/test_entry_spool.c \
 	%D%/test_json_pairs.c \
 	%D%/test_json_reader.c \
-	%D%/test_key_census.c \
 	%D%/test_key_diff.c \
 	%D%/test_key_table.c \
 	%D%/test_line_reader.c \
 	%D%/test_moment_text.c \
-	%D%/test_move_table.c \
 	%D%/test_newer_writes.c \
 	%D%/test_text_export.c \
-	%D%/test_tracker.c \
+	%D%/test_tracker.c
+if GATEWAYS
+%C%_unit_SOURCES += \
+	%D%/test_key_census.c \
+	%D%/test_move_table.c \
 	%D%/test_usage.c
+endif
 %C%_unit_LDADD = $(tools_test_libraries)
 EXTRA_DIST += %D%/recipes

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "redis_move.h"
 #include "tools/backup/feed/follower.h"
 #include "messages/memory.h"
 #include "redis_mirror.h"

@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_REDIS_EXPORT_H
 #define CARTWHEEL_REDIS_EXPORT_H
 
-#include "redis_move.h"
+#include "tools/cli/command.h"
 
 /*  Returns a usage error of --redis and of the options that go with it, or NULL. */
 const char *redis_export_check (const options_t *options);

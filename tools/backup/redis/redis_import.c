@@ -6,6 +6,7 @@
 #include "live_import.h"
 #include "redis_look.h"
 #include "redis_verify.h"
+#include "redis_move.h"
 #include "tools/common/print.h"
 #include "tools/common/secret_line.h"
 
@@ -20,8 +21,6 @@ const char *redis_import_check (const options_t *options)
     if (wrong && url && strstr (url, ".rdb"))
         return "--redis needs a running Redis; load an RDB file with `redis-server --port 6390 "
                "--dir FOLDER --dbfilename FILE --save ''`, and give 127.0.0.1:6390";
-    if (!wrong && !url && options_given (options, "--exclude"))
-        return "--exclude requires --redis";
     if (wrong || !url)
         return wrong;
     if (options_given (options, "--verify") && options_given (options, "--dry-run"))

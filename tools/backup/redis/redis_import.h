@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_REDIS_IMPORT_H
 #define CARTWHEEL_REDIS_IMPORT_H
 
-#include "redis_move.h"
+#include "tools/cli/command.h"
 
 /*  Returns a usage error of --redis and of the options that go with it, or NULL. */
 const char *redis_import_check (const options_t *options);

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "messages/memory.h"
+#include "tools/backup/shared/redis_options.h"
 #include "tools/cli/interrupt.h"
 #include "tools/cli/key.h"
 #include "tools/common/print.h"
@@ -25,24 +26,12 @@
 
 const char *redis_move_check (const options_t *options)
 {
-    const char *url = options_text (options, "--redis");
-    bool user = options_given (options, "--user"), password = options_given (options, "--password");
-    if (!url && (options_given (options, "--live") || options_given (options, "--replace")))
-        return "--live and --replace require --redis";
-    if (!url && options_given (options, "--exclude-key"))
-        return "--exclude-key requires --redis";
-    if (options_given (options, "--tls-name") &&
-        (!url || !bytes_begin (bytes_text (url), bytes_text ("rediss://"))))
-        return "--tls-name requires --redis with a URL that begins with rediss://";
-    for (size_t i = 1; !url && i < options_given (options, "--prefix"); i++)
-        if (strcmp (options_nth (options, "--prefix", i), options_nth (options, "--prefix", 0)) !=
-            0)
-            return "--prefix can be given only once";
-    if (!url)
-        return user || password ? "--user and --password require --redis" : NULL;
+    const char *url = options_text (options, "--redis"), *wrong = redis_options_check (options);
+    if (wrong || !url)
+        return wrong;
     if (options->count > 0)
         return "--redis takes no FILE or KEY; select keys with --prefix";
-    if (user && !password)
+    if (options_given (options, "--user") && !options_given (options, "--password"))
         return "--user requires --password";
     return redis_link_parse (url, &(redis_link_options_t){0});
 }

@@ -15,18 +15,6 @@
 
 #define REDIS_MOVE_PASSWORD_BYTES 4096u
 
-/*  The options that both commands list beside --redis. */
-#define REDIS_MOVE_OPTIONS                                                                         \
-    {"--live", .help = "with --redis, go on copying each change until SIGTERM or Ctrl-C"},         \
-        {"--replace", .help = "with --redis, overwrite or delete the keys that the target has"},   \
-        {"--exclude-key", "KEY", .help = "with --redis, leave out this one key; may be repeated"}, \
-        {"--password", "FILE", "read the password of that Redis from FILE", .non_empty = true},    \
-        {"--user", "NAME", "log in to that Redis as this user", .non_empty = true},                \
-    {                                                                                              \
-        "--tls-name", "NAME", "expect this name in that Redis's certificate, instead of the host", \
-            .non_empty = true                                                                      \
-    }
-
 typedef enum {
     REDIS_ROUND_WHOLE,
     REDIS_ROUND_BEHIND, /* It has made progress, and the next one follows at once. */
@@ -57,7 +45,7 @@ typedef struct {
     uint64_t signalled_ms;
 } redis_move_t;
 
-/*  Returns a usage error of the options above, or NULL. */
+/*  Returns a usage error of --redis and of REDIS_OPTIONS, or NULL. */
 const char *redis_move_check (const options_t *options);
 
 /*  Connects to both sides, or prints the error. Call redis_move_close in any case. */

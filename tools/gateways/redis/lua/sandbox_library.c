@@ -1,8 +1,6 @@
 /*  sandbox_library.c - see sandbox_library.h. A guard has the original function as its upvalue. */
 #include "sandbox_library.h"
 
-#include <lua-bitop.h>
-#include <lua-cjson.h>
 #include <lualib.h>
 #include <sodium.h>
 #include <stdlib.h>
@@ -10,6 +8,10 @@
 
 #include "sandbox_json.h"
 #include "sandbox_match.h"
+
+/*  Only Debian's family has headers for these modules. */
+int luaopen_bit (lua_State *lua);
+int luaopen_cjson (lua_State *lua);
 
 #define INDEX_MAX (1 << 20)
 #define HEX_DIGITS_MAX 8

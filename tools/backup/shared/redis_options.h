@@ -1,0 +1,25 @@
+/*  redis_options.h - the options of import and export that go with --redis.
+ *
+ *  A build without the gateways has no ../redis/, but still knows these options and refuses them.
+ */
+#ifndef CARTWHEEL_REDIS_OPTIONS_H
+#define CARTWHEEL_REDIS_OPTIONS_H
+
+#include "tools/cli/options.h"
+
+/*  The options that both commands list beside --redis. */
+#define REDIS_OPTIONS                                                                              \
+    {"--live", .help = "with --redis, go on copying each change until SIGTERM or Ctrl-C"},         \
+        {"--replace", .help = "with --redis, overwrite or delete the keys that the target has"},   \
+        {"--exclude-key", "KEY", .help = "with --redis, leave out this one key; may be repeated"}, \
+        {"--password", "FILE", "read the password of that Redis from FILE", .non_empty = true},    \
+        {"--user", "NAME", "log in to that Redis as this user", .non_empty = true},                \
+    {                                                                                              \
+        "--tls-name", "NAME", "expect this name in that Redis's certificate, instead of the host", \
+            .non_empty = true                                                                      \
+    }
+
+/*  Returns a usage error if an option lacks the --redis that it requires, or NULL. */
+const char *redis_options_check (const options_t *options);
+
+#endif
