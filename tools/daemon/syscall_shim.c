@@ -10,8 +10,7 @@
  *    after ROOM_GUESSES such reports, the kernel watches it.
  *  - recv: a large message may wait for memory (input_budget.h); first_bytes.h sees each greeting.
  *
- *  With CARTWHEEL_SHIM=off each call reaches the kernel, which only takes more CPU time. Sanitizers
- *  replace the same functions, so their builds lack this file.
+ *  With CARTWHEEL_SHIM=off each call reaches the kernel, which only takes more CPU time.
  */
 #undef _FORTIFY_SOURCE /* it defines some of these functions inline */
 
@@ -33,6 +32,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "actors/runtime/tsan.h"
 #include "first_bytes.h"
 #include "input_budget.h"
 
@@ -72,6 +72,20 @@ static bool s_is_on; /* set before main */
 static bool s_is_known (int file)
 {
     return s_is_on && (unsigned) file < DESCRIPTORS_COUNT;
+}
+
+/*  The kernel orders the close of a descriptor before the next use of its number, perhaps by
+ *  another thread. ThreadSanitizer does not know that. */
+static void s_give_number (int file)
+{
+    if ((unsigned) file < DESCRIPTORS_COUNT)
+        TSAN_GIVE (&s_descriptors[file].wanted);
+}
+
+static void s_take_number (int file)
+{
+    if ((unsigned) file < DESCRIPTORS_COUNT)
+        TSAN_TAKE (&s_descriptors[file].wanted);
 }
 
 /* ---- getpid ---- */
@@ -163,6 +177,7 @@ int close (int file)
     first_bytes_close (file);
     if (s_event (file))
         s_descriptors[file].is_event = false;
+    s_give_number (file);
     return next (file);
 }
 
@@ -368,6 +383,8 @@ static int s_control (int epoll, int operation, int file, struct epoll_event *ev
 
 int epoll_ctl (int epoll, int operation, int file, struct epoll_event *event)
 {
+    if (operation == EPOLL_CTL_ADD)
+        s_take_number (file);
     s_give_back (file);
     if (operation != EPOLL_CTL_DEL && (unsigned) file < DESCRIPTORS_COUNT) {
         s_descriptors[file].wanted = *event;
@@ -445,6 +462,7 @@ int syscall_shim_accept4 (int listener, struct sockaddr *address, socklen_t *siz
 {
     NEXT (accept4);
     int file = next (listener, address, size, flags);
+    s_take_number (file);
     input_budget_accept (listener, file);
     first_bytes_accept (file);
     return file;

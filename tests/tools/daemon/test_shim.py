@@ -9,6 +9,7 @@ import struct
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
 import harness
 from hostile import GREETING, READY
@@ -39,7 +40,7 @@ class Shim(harness.Case):
     def need_shim(self):
         """Returns the symbols that the node defines."""
         symbols = self.run_in("nm", "--dynamic", "--defined-only", harness.program()).stdout.split()
-        if "epoll_ctl" not in symbols or any("san_" in symbol for symbol in symbols):
+        if b"CARTWHEEL_SHIM" not in Path(harness.program()).read_bytes():
             self.skipTest("this build has no shim")
         return set(symbols)
 
