@@ -268,27 +268,6 @@ class Python(harness.Case):
             thread.join()
         self.assertEqual(found, [True] * 50 * THREADS)
 
-    def test_who_waits_for_another_thread_has_no_more_time(self):
-        """One write has its answer late, and the next one of its key, which waited meanwhile, none."""
-        node, timeout = FakeNode(["ok", "silent"]), 2
-        self.addCleanup(node.close)
-        with Client(node.endpoint, timeout=timeout) as client, concurrent.futures.ThreadPoolExecutor(2) as pool:
-            def call():
-                began = time.monotonic()
-                try:
-                    client.put("key", "milk")
-                except CartwheelError as error:
-                    return error.status, time.monotonic() - began
-                return "ok", time.monotonic() - began
-            calls = [pool.submit(call), pool.submit(call)]
-            answer = time.monotonic() + timeout / 2
-            while not all(one.done() for one in calls):
-                if time.monotonic() > answer and node.socket.poll(50):
-                    node.serve()
-            (first, _), (second, took) = sorted(one.result() for one in calls)
-        self.assertEqual((first, second), ("ok", "unknown"))
-        self.assertLess(took, 1.3 * timeout)
-
     def test_nothing_runs_when_a_client_is_freed(self):
         """There Python drops the exception of a signal's handler, and with it a Ctrl-C."""
         called = []
@@ -342,32 +321,6 @@ class Python(harness.Case):
         first, *others = asyncio.run(run())
         self.assertEqual(first.status, "too_large")
         self.assertEqual([one.values for one in others], [[]] * 50)
-
-    def test_many_go_on_through_a_restart_and_end_soon_without_a_node(self):
-        with harness.Node() as node, Client(node.client_endpoint, timeout=harness.READY_SECONDS) as client:
-            client.put("first", b"milk")
-            node.kill()
-            found = []
-            thread = threading.Thread(target=lambda: found.extend(client.many(Put("p/%d" % number, b"milk") for number in range(1000))))
-            thread.start()
-            node.launch()
-            thread.join()
-            self.assertEqual(len(found), 1000)
-            self.assertEqual([one for one in found if isinstance(one, CartwheelError)], [])
-            node.wait_ready()
-            node.stop()
-            began = time.monotonic()
-            found = client.many([Get("p/%d" % number) for number in range(5000)], timeout=1)
-            self.assertLess(time.monotonic() - began, 10)  # and not for each 256 of them
-            self.assertEqual({one.status for one in found}, {"no_node"})
-
-    def test_many_calls_of_asyncio_end_together_where_no_node_is_there(self):
-        async def run():
-            async with AsyncClient(*harness.free_endpoints(1), timeout=2) as client:
-                return await asyncio.gather(*(client.get("key") for _ in range(10000)), return_exceptions=True)
-        began = time.monotonic()
-        self.assertEqual({one.status for one in asyncio.run(run())}, {"no_node"})
-        self.assertLess(time.monotonic() - began, 70)  # and not 2 s for each 256 of them
 
     def test_many_that_a_node_sheds_are_tried_again(self):
         found = self.beside(["overloaded"] * 1000 + ["ok"], 100, lambda client: client.many([Get("p/%d" % number) for number in range(500)]))
@@ -423,6 +376,58 @@ class Python(harness.Case):
             node.launch()
             with Client(node.client_endpoint, timeout=harness.READY_SECONDS) as client:
                 self.assertEqual(client.ask("ping")["status"], "ok")
+
+
+class Timed(harness.Case):
+    """These measure wall-clock time, so the short run leaves them to CI."""
+    options = None
+
+    def test_who_waits_for_another_thread_has_no_more_time(self):
+        """One write has its answer late, and the next one of its key, which waited meanwhile, none."""
+        node, timeout = FakeNode(["ok", "silent"]), 2
+        self.addCleanup(node.close)
+        with Client(node.endpoint, timeout=timeout) as client, concurrent.futures.ThreadPoolExecutor(2) as pool:
+            def call():
+                began = time.monotonic()
+                try:
+                    client.put("key", "milk")
+                except CartwheelError as error:
+                    return error.status, time.monotonic() - began
+                return "ok", time.monotonic() - began
+            calls = [pool.submit(call), pool.submit(call)]
+            answer = time.monotonic() + timeout / 2
+            while not all(one.done() for one in calls):
+                if time.monotonic() > answer and node.socket.poll(50):
+                    node.serve()
+            (first, _), (second, took) = sorted(one.result() for one in calls)
+        self.assertEqual((first, second), ("ok", "unknown"))
+        self.assertLess(took, 1.3 * timeout)
+
+    def test_many_go_on_through_a_restart_and_end_soon_without_a_node(self):
+        with harness.Node() as node, Client(node.client_endpoint, timeout=harness.READY_SECONDS) as client:
+            client.put("first", b"milk")
+            node.kill()
+            found = []
+            thread = threading.Thread(target=lambda: found.extend(client.many(Put("p/%d" % number, b"milk") for number in range(1000))))
+            thread.start()
+            node.launch()
+            thread.join()
+            self.assertEqual(len(found), 1000)
+            self.assertEqual([one for one in found if isinstance(one, CartwheelError)], [])
+            node.wait_ready()
+            node.stop()
+            began = time.monotonic()
+            found = client.many([Get("p/%d" % number) for number in range(5000)], timeout=1)
+            self.assertLess(time.monotonic() - began, 10)  # and not for each 256 of them
+            self.assertEqual({one.status for one in found}, {"no_node"})
+
+    def test_many_calls_of_asyncio_end_together_where_no_node_is_there(self):
+        async def run():
+            async with AsyncClient(*harness.free_endpoints(1), timeout=2) as client:
+                return await asyncio.gather(*(client.get("key") for _ in range(10000)), return_exceptions=True)
+        began = time.monotonic()
+        self.assertEqual({one.status for one in asyncio.run(run())}, {"no_node"})
+        self.assertLess(time.monotonic() - began, 70)  # and not 2 s for each 256 of them
 
 
 class BrokenConnection(unittest.TestCase):

@@ -21,6 +21,7 @@ from sources import LIBRARY
 
 RUN_SECONDS = 300
 WAIT_SECONDS = 2  # for what a lying node never does
+HONEST_SECONDS = 120  # for what an honest one does, also on a busy machine
 RECORDS = 2000
 LIES = {  # what each does, and what the tour must say
     "flip": "other bytes",            # one value has a byte changed
@@ -133,7 +134,9 @@ def lie_for_ever(lie, config):
         client, delimiter, body = router.recv_multipart()
         request = msgpack.unpackb(body, raw=False)
         request["key"] = request.get("key", b"")
-        if request["op"] == "status":
+        if request["op"] == "ping":  # A client asks so when a reply is late.
+            reply = msgpack.packb({"status": "ok", "id": request["id"]})
+        elif request["op"] == "status":
             reply = msgpack.packb({**liar.status(), "id": request["id"]})
         elif store:
             store.send_multipart([b"", body])
@@ -195,7 +198,7 @@ class Tour(harness.Case):
                        (LIBRARY, sys.executable, os.path.abspath(__file__), lie))
         os.chmod(program, 0o755)
         return self.finish(self.start("--program", program, "--file", self.records, "--clients", "4",
-                                      "--wait", str(WAIT_SECONDS)))
+                                      "--wait", str(WAIT_SECONDS if lie in LIES else HONEST_SECONDS)))
 
     def test_real_nodes(self):
         """And their data is kept where asked."""
