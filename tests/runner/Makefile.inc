@@ -2,7 +2,9 @@
 
 EXTRA_DIST += \
 	%D%/count.awk \
+	%D%/deadline \
 	%D%/failures.awk \
+	%D%/ordinary_user.sh \
 	%D%/report.sh \
 	%D%/schedule.sh \
 	%D%/short \

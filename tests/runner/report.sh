@@ -7,7 +7,9 @@
 
 passed=0 failed=0 skipped=0 known=0 cpu_in_all=0 stages_ended=0 stages_in_all=0
 failures=()
-excuses='` does this$'
+ELSEWHERE='` does this$'
+excuses=$ELSEWHERE
+whole=() # stages that have skipped nothing, except what another command runs
 
 # Adds what this machine lacks to the excuses. The tests do not decide that, since a test whose own
 # probe is broken would be skipped for ever.
@@ -48,6 +50,7 @@ report_stage () {
     fi
     sed 1d <<<"$notes" | tee "$log.notes"
     [ "$bad" -eq 0 ] || failures+=("$name")
+    [ "$(grep '^SKIP' "$log.notes" | grep -cvE "$ELSEWHERE")" -gt 0 ] || whole+=("$name")
     passed=$((passed + ok)) failed=$((failed + bad)) skipped=$((skipped + left))
     known=$((known + listed)) cpu_in_all=$((cpu_in_all + $4))
     printf '%4d %4d %s\n' "$3" "$4" "$name" >>"$work/times"
@@ -60,6 +63,8 @@ report_times () { # FILE: puts the times of this run in the place of that file's
     awk '{ name = $0; sub (/^ *[0-9]+ +[0-9]+ /, "", name) } !seen[name]++' "$work/times" "$1" |
         sort -rn -o "$1"
 }
+
+report_whole_stages () { printf '%s\n' "${whole[@]}"; }
 
 # Prints all that has not passed, and the sums. Fails if a test has failed.
 report_end () {

@@ -157,9 +157,20 @@ s_start () { # NAME...: starts those that can start
     done
 }
 
+# The priorities are meant to order the stages. Beside other busy programs, a low one would starve
+# its stage. So they are given up if such a stage would get less than a quarter of a core.
+s_adapt_priorities () {
+    local TIMEFORMAT=%P percent
+    percent=$({ time timeout 0.5 nice -n "${priorities[patient]}" sh -c 'while :; do :; done'; } 2>&1) || true
+    [[ $percent =~ ^[0-9]+ && ${BASH_REMATCH[0]} -lt 25 ]] || return 0
+    echo 'This machine is busy with other programs, so all stages get the same priority.'
+    priorities[patient]=0 priorities[compute]=0
+}
+
 run_stages () { # runs the stages that are wanted, and reports each when it ends
     local status seconds cpu name queue order
     mapfile -t order < <(s_in_order)
+    s_adapt_priorities
     report_begin "${#states[@]}"
     s_start "${order[@]}"
     while [ "${#pids[@]}" -gt 0 ]; do
