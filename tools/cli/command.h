@@ -40,7 +40,7 @@ typedef struct command {
     const char *(*check) (const options_t *options);
     /* Returns true if the command prints its own JSON with these options. It may be NULL. */
     bool (*has_json) (const options_t *options);
-    command_exit_t (*run) (const options_t *options, cw_client_t *client);
+    command_exit_t (*run) (const options_t *options, cw_client_t *client); /* NULL: not built */
 } command_t;
 
 extern const command_t command_get, command_put, command_add, command_write, command_delete,
