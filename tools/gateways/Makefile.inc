@@ -6,9 +6,8 @@ include %D%/redis/Makefile.inc
 include %D%/shared/Makefile.inc
 include %D%/web/Makefile.inc
 tools_libraries += $(MICROHTTPD_LIBS) $(EVENT_LIBS) $(OPENSSL_LIBS)
-else
-libtools_a_SOURCES += %D%/left_out.c
 endif
+include %D%/left_out/Makefile.inc
 
 # Packages and source archives must be complete.
 need-gateways:
