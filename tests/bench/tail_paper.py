@@ -25,6 +25,7 @@ from tail_stores import VALUE_BYTES, Sample, Store
 NODES = 6
 CARTS = 10000
 POPULARITY = list(itertools.accumulate(1 / (rank + 100) for rank in range(CARTS)))
+HIGH_RATE = max(2, RATE // 2)  # At RATE, the one Python process would take half a processor.
 LOW_RATE = max(2, RATE // 20)
 IMBALANCE = 0.15  # A node is out of balance if its load is further from the mean.
 HEAD = "measurement"
@@ -91,7 +92,7 @@ def run_all(stack: contextlib.ExitStack, program: Path) -> dict[str, Run]:
     # The default selector rounds each sleep up to a millisecond, which would count as latency.
     with asyncio.Runner(loop_factory=lambda: asyncio.SelectorEventLoop(selectors.SelectSelector())) as runner:
         runs = {name: runner.run(measure(cluster, direct, rate))
-                for name, direct, rate in (("node", False, RATE), ("client", True, RATE), ("low", True, LOW_RATE))}
+                for name, direct, rate in (("node", False, HIGH_RATE), ("client", True, HIGH_RATE), ("low", True, LOW_RATE))}
     store.speed_up()
     return runs
 
@@ -111,7 +112,7 @@ def rows(results: Results, store: str, runs: dict[str, Run]) -> Iterator[tuple[s
         reads, writes = (latency(runs[name].samples, kind) for kind in (False, True))
         yield f"a {name} coordinates: p99.9 of reads and writes, ms (table 2)", paper[0], f"{reads.p999:.1f} and {writes.p999:.1f}"
         yield f"a {name} coordinates: their means, ms", paper[1], f"{reads.mean:.2f} and {writes.mean:.2f}"
-    for name, words, rate, share in ("low", "low", LOW_RATE, "20 %"), ("client", "high", RATE, "10 %"):
+    for name, words, rate, share in ("low", "low", LOW_RATE, "20 %"), ("client", "high", HIGH_RATE, "10 %"):
         yield f"nodes over {100 * IMBALANCE:.0f} % from the mean load, at {words} load (figure 6)", share, \
             f"{100 * runs[name].out_of_balance():.0f} % at {rate:,} requests a second"
     versions = runs["client"].versions

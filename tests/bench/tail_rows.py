@@ -137,10 +137,13 @@ def hints(store: Cartwheel) -> Result:
     """Half of the sessions are written while a node is stopped. The row begins with its start."""
     *others, away = store.nodes
 
+    def held() -> int:
+        return sum(store.stats(node)["hints"] for node in others)
+
     def work() -> Work:
-        first = store.cluster.hints(others)
+        first = held()
         away.launch()
-        while store.cluster.hints(others) != 0:
+        while held() > 0:
             yield f"{first:,} hints"
     store.fill("session", KEYS)
     away.stop()

@@ -85,14 +85,21 @@ class Cartwheel(Store):
     def __init__(self, stack: contextlib.ExitStack, program: Path, settings: dict[str, object]) -> None:
         super().__init__(stack, SERVERS + 1)
         self.program = program
-        self.rig = stack.enter_context(Rig(program, SERVERS, settings, [disk.disk / "data" for disk in self.disks], interval=1000))
-        self.cluster, self.nodes = self.rig.cluster, self.rig.nodes[:]
-        self.endpoints = [self.rig.endpoint]
+        rig = stack.enter_context(Rig(program, SERVERS, settings, [disk.disk / "data" for disk in self.disks], interval=1000))
+        self.cluster, self.nodes = rig.cluster, rig.nodes[:]
+        self.endpoints = [rig.endpoint]
         self.ended = {stack.enter_context(contextlib.closing(Subscriber(node, (b"store",)))): 0 for node in self.nodes}
+
+    def stats(self, node: Any) -> dict[str, Any]:
+        """Asks again while the node is too busy to answer."""
+        def once() -> Any:
+            reply = ask(node, op="stats")
+            return reply if reply and reply["status"] == "ok" else None
+        return dict(harness.wait_for(once, f"the statistics of {node.name}", START_SECONDS))
 
     def records(self) -> int:
         """The keys and tombstones of the fullest node."""
-        return int(self.rig.rows())
+        return max(int(stats["keys"] + stats["tombstones"]) for stats in map(self.stats, self.nodes))
 
     def checkpoints(self) -> int:
         for stream in self.ended:
