@@ -136,7 +136,7 @@ static int s_deny_write (lua_State *lua)
 }
 
 /*  A run may replace a global, as in `unpack = unpack or table.unpack`, and set any member of a
- *  library, such as `math.batch`. Redis 7 denies both, but scripts that were written for 0.6.0 may
+ *  library, such as `math.round`. Redis 7 denies both, but scripts that were written for 0.6.0 may
  *  rely on it. */
 static int s_write (lua_State *lua)
 {
