@@ -7,12 +7,15 @@
 
 #include "client/answer.h"
 #include "client/call.h"
+#include "client/clock.h"
 #include "core/hash.h"
 #include "messages/memory.h"
+#include "tools/cli/command.h"
 #include "tools/cli/local_secret.h"
 
 #define UNPROVEN_COUNT 16u
-#define PENALTY_MS 50 /* pause after a wrong token, as each check costs the nodes a handshake */
+#define WARNING_MS 60000u /* between two warnings about refused logins */
+#define PENALTY_MS 50     /* pause after a wrong token, as each check costs the nodes a handshake */
 
 typedef struct entry {
     task_t task; /* the check; it must be the first member */
@@ -32,6 +35,7 @@ struct logins {
     uint64_t attempts;
     STAILQ_HEAD (, entry) unproven; /* the first one is being checked */
     size_t unproven_count;
+    uint64_t next_warning_ms;
     entry_t entries[LOGINS_COUNT];
 };
 
@@ -69,6 +73,24 @@ void login_table_destroy (login_table_t **self_p)
     free (self->options.endpoints);
     free (self);
     *self_p = NULL;
+}
+
+/*  Logs that a login is refused for lack of a slot, or else of a place among the unproven. */
+static void s_warn_of_refusal (login_table_t *self, bool lacks_slot)
+{
+    uint64_t now_ms = clock_now_ms ();
+    if (now_ms < self->next_warning_ms)
+        return;
+    self->next_warning_ms = now_ms + WARNING_MS;
+    if (lacks_slot)
+        command_say ("warning: a login is refused, because the gateway has reached its limit of %u "
+                     "tokens in use; let clients share tokens, or start more gateways",
+                     LOGINS_COUNT);
+    else
+        command_say ("warning: a login is refused, because the gateway has reached its limit of %u "
+                     "new tokens that wait for their check; if this goes on, check that the nodes "
+                     "answer, and look for a client that sends wrong tokens",
+                     UNPROVEN_COUNT);
 }
 
 /* ---- checks ---- */
@@ -117,8 +139,10 @@ static void s_checked (task_t *task)
 static bool s_begin_check (login_table_t *self, entry_t *entry)
 {
     if (!entry->login.proven) {
-        if (self->unproven_count == UNPROVEN_COUNT)
+        if (self->unproven_count == UNPROVEN_COUNT) {
+            s_warn_of_refusal (self, false);
             return false;
+        }
         STAILQ_INSERT_TAIL (&self->unproven, entry, queued);
         if (self->unproven_count++ > 0)
             return true;
@@ -150,8 +174,12 @@ static entry_t *s_find (login_table_t *self, bytes_t text, login_verdict_t *verd
             vacant = entry;
     }
     *verdict = credentials_parse_token (text, &token) != 0 ? LOGIN_WRONG : LOGIN_LATER;
-    if (*verdict == LOGIN_WRONG || !vacant || self->unproven_count == UNPROVEN_COUNT)
+    if (*verdict == LOGIN_WRONG)
         return NULL;
+    if (!vacant || self->unproven_count == UNPROVEN_COUNT) {
+        s_warn_of_refusal (self, !vacant);
+        return NULL;
+    }
     token.spare = token.spare > 0 ? local_secret_spare () : 0;
     s_clear (vacant);
     vacant->all = self;

@@ -11,7 +11,7 @@ from commands import environment
 from harness import wait_for
 from http_gateway import JSON, Gateway
 from redis_gateway import RedisGateway
-from secure import SECONDS, Secure, new_secret
+from secure import SECONDS, Secure, altered, new_secret
 
 UNUSED_S = 21  # A gateway asks for the members each 10 s, and a node notes a use at most as often.
 
@@ -51,6 +51,15 @@ class Tokens(harness.Case):
         use()
         wait_for(is_unused, "the end of the tokens' use", SECONDS, pause=2)
         use()
+
+    def test_the_log_tells_of_a_login_that_finds_no_room(self):
+        cluster = self.secure()
+        token, gateway = cluster.must("user", "add", "shop"), RedisGateway(self, cluster.nodes, "--users")
+        wires = [gateway.connect() for _ in range(82)]
+        replies = [wire.pipeline([("AUTH", altered(token, number=number))])[0][1] for number, wire in enumerate(wires)]
+        self.assertEqual([reply.split()[0] for reply in replies], [b"OK"] * 80 + [b"TRYAGAIN"] * 2)
+        # A second warning would fail the gateway's stop.
+        self.assertIn(b"its limit of 80 tokens in use", gateway.process.stderr.readline())
 
     def test_a_user_is_served_while_the_gateways_own_credentials_are_refused(self):
         cluster = self.secure()
