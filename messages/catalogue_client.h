@@ -342,7 +342,8 @@
     F (U64, ownerless, 0, UINT64_MAX)   /* partitions that only fallbacks write */ \
     R (machine_status, machines) \
     F (TEXT, second_cluster, 0, LIMIT_SENTENCE_BYTES) /* a sentence; empty: there is none */ \
-    F (U64, asides, 0, UINT64_MAX) /* stores in its data folder that were set aside */
+    F (U64, asides, 0, UINT64_MAX) /* stores in its data folder that were set aside */ \
+    L (gateway_status, more_gateways, LIMIT_LISTED_GATEWAYS_COUNT - LIMIT_GATEWAYS_COUNT)
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 

@@ -134,7 +134,8 @@ _Static_assert(LIMIT_PURGE_AGE_MS > LIMIT_PURGE_WAIT_MS, "an age proves the wait
 #define LIMIT_KEYS_COUNT 10000u
 #define LIMIT_CURSOR_BYTES 16u    /* of the op `changes` */
 #define LIMIT_FOLLOWERS_COUNT 16u /* continuous backups in `status` */
-#define LIMIT_GATEWAYS_COUNT 64u  /* gateways that one node lists */
+#define LIMIT_GATEWAYS_COUNT 64u  /* in a Sentinel group, and in the field `gateways` of `status` */
+#define LIMIT_LISTED_GATEWAYS_COUNT 512u /* that one node lists, with those of `more_gateways` */
 #define LIMIT_GATEWAY_OPTIONS_BYTES 512u
 #define LIMIT_GATEWAY_REPORT_BYTES 4096u
 #define LIMIT_ERASED_COUNT 1024u    /* deleted keys that go with one record of an export */

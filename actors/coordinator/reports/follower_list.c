@@ -1,7 +1,12 @@
 /*  follower_list.c - see follower_list.h. */
 #include "follower_list.h"
 
+#include <stdlib.h>
+#include <string.h>
+
 #include "messages/memory.h"
+
+#define RUNNING_MS 10000u /* A gateway that runs reports every 2 s. */
 
 static void s_clear (listed_follower_t *entry)
 {
@@ -13,10 +18,13 @@ void follower_list_clear (follower_list_t *self)
 {
     for (size_t i = 0; i < LIMIT_FOLLOWERS_COUNT; i++)
         s_clear (&self->items[i]);
-    for (size_t i = 0; i < LIMIT_GATEWAYS_COUNT; i++) {
+    for (size_t i = 0; i < self->gateway_count; i++) {
         s_clear (&self->gateways[i]);
         codec_clear (&gateway_status_schema, &self->reports[i]);
     }
+    free (self->gateways);
+    free (self->reports);
+    *self = (follower_list_t){0};
 }
 
 /*  Renews and returns the entry of this name and place. A new one replaces a free or the oldest. */
@@ -75,6 +83,20 @@ follower_status_list_t follower_list_report (const follower_list_t *self, uint64
     return rows;
 }
 
+/*  Keeps a free entry at the end of the gateways, until they reach their limit. */
+static void s_make_room (follower_list_t *self)
+{
+    size_t count = self->gateway_count;
+    if (count == LIMIT_LISTED_GATEWAYS_COUNT ||
+        (count > 0 && self->gateways[count - 1].name.size == 0))
+        return;
+    self->gateways = memory_grow (self->gateways, count, sizeof *self->gateways);
+    self->reports = memory_grow (self->reports, count, sizeof *self->reports);
+    self->gateways[count] = (listed_follower_t){0};
+    self->reports[count] = (gateway_status_t){0};
+    self->gateway_count++;
+}
+
 bool follower_list_note_gateway (follower_list_t *self, bytes_t report, uint64_t user,
                                  uint64_t now_us)
 {
@@ -84,18 +106,33 @@ bool follower_list_note_gateway (follower_list_t *self, bytes_t report, uint64_t
         return false;
     if (row.group.size > 0 || HAS (gateway_status, &row, user))
         GIVE (gateway_status, &row, user, user);
+    s_make_room (self);
     listed_follower_t *entry =
-        s_enter (self->gateways, LIMIT_GATEWAYS_COUNT, row.name, row.address, now_us);
+        s_enter (self->gateways, self->gateway_count, row.name, row.address, now_us);
     gateway_status_t *kept = &self->reports[entry - self->gateways];
     codec_clear (&gateway_status_schema, kept);
     codec_copy (&gateway_status_schema, &row, kept);
     return true;
 }
 
-gateway_status_list_t follower_list_report_gateways (const follower_list_t *self, uint64_t now_us)
+static bool s_serves_group (const gateway_status_t *row)
+{
+    return row->group.size > 0 && !row->ended && row->silent < RUNNING_MS;
+}
+
+static int s_compare (const void *left, const void *right)
+{
+    const gateway_status_t *one = left, *other = right;
+    if (s_serves_group (one) != s_serves_group (other))
+        return s_serves_group (one) ? -1 : 1;
+    return (one->silent > other->silent) - (one->silent < other->silent);
+}
+
+void follower_list_report_gateways (const follower_list_t *self, uint64_t now_us,
+                                    status_reply_t *status)
 {
     gateway_status_list_t rows = {0};
-    for (size_t i = 0; i < LIMIT_GATEWAYS_COUNT; i++) {
+    for (size_t i = 0; i < self->gateway_count; i++) {
         const listed_follower_t *entry = &self->gateways[i];
         if (entry->name.size == 0 || now_us > entry->heard_us + FOLLOWER_LIST_KEEP_GATEWAY_US)
             continue;
@@ -104,5 +141,13 @@ gateway_status_list_t follower_list_report_gateways (const follower_list_t *self
         codec_copy (&gateway_status_schema, &self->reports[i], row);
         GIVE (gateway_status, row, silent, s_silent_ms (entry, now_us));
     }
-    return rows;
+    if (rows.count > LIMIT_GATEWAYS_COUNT) {
+        qsort (rows.items, rows.count, sizeof *rows.items, s_compare);
+        gateway_status_list_t more = {.count = rows.count - LIMIT_GATEWAYS_COUNT};
+        more.items = memory_new (more.count, sizeof *more.items);
+        memcpy (more.items, rows.items + LIMIT_GATEWAYS_COUNT, more.count * sizeof *more.items);
+        rows.count = LIMIT_GATEWAYS_COUNT;
+        GIVE (status_reply, status, more_gateways, more);
+    }
+    GIVE (status_reply, status, gateways, rows);
 }

@@ -24,8 +24,9 @@ typedef struct {
 /*  A zeroed list is empty. */
 typedef struct {
     listed_follower_t items[LIMIT_FOLLOWERS_COUNT];
-    listed_follower_t gateways[LIMIT_GATEWAYS_COUNT];
-    gateway_status_t reports[LIMIT_GATEWAYS_COUNT]; /* one for each of `gateways`; owned */
+    listed_follower_t *gateways; /* owned; it grows up to LIMIT_LISTED_GATEWAYS_COUNT */
+    gateway_status_t *reports;   /* one for each of `gateways`; owned */
+    size_t gateway_count;
 } follower_list_t;
 
 void follower_list_clear (follower_list_t *self);
@@ -38,11 +39,14 @@ void follower_list_note (follower_list_t *self, const request_t *request, uint64
 follower_status_list_t follower_list_report (const follower_list_t *self, uint64_t time_ms,
                                              uint64_t now_us);
 
-/*  These note a gateway, and return the gateways' rows for `status`. The first returns false if the
- *  encoded report is malformed. `user` replaces what the report says of that. The rows of the
- *  second own their texts. */
+/*  Notes a gateway. In a full list, it replaces the one that has been silent for the longest.
+ *  Returns false if the encoded report is malformed. `user` replaces what the report says of that. */
 bool follower_list_note_gateway (follower_list_t *self, bytes_t report, uint64_t user,
                                  uint64_t now_us);
-gateway_status_list_t follower_list_report_gateways (const follower_list_t *self, uint64_t now_us);
+/*  Gives `status` its `gateways`, and `more_gateways` if they do not fit. The rows own their texts.
+ *  Programs before 0.13.0 and Sentinel groups read only `gateways`. So that list prefers the running
+ *  members of groups, and then the latest reports. */
+void follower_list_report_gateways (const follower_list_t *self, uint64_t now_us,
+                                    status_reply_t *status);
 
 #endif

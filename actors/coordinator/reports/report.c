@@ -50,7 +50,7 @@ void report_ping (coordinator_t *self, operation_t *operation, effects_t *effect
     if (self->access.keyring.stage != KEYS_NONE)
         GIVE (ping_reply, &pong, time, self->wall_ms);
     GIVE (ping_reply, &pong, bundles, BUNDLE_REQUESTS_COUNT);
-    GIVE (ping_reply, &pong, gateways, LIMIT_GATEWAYS_COUNT);
+    GIVE (ping_reply, &pong, gateways, LIMIT_LISTED_GATEWAYS_COUNT);
     GIVE (ping_reply, &pong, overrules, true);
     GIVE (ping_reply, &pong, ranks, true);
     if (self->ring)
@@ -411,8 +411,7 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
     GIVE (status_reply, &status, cpu_percent, self->host.cpu_percent);
     GIVE (status_reply, &status, followers,
           follower_list_report (&self->followers, self->time_ms, now_us));
-    GIVE (status_reply, &status, gateways,
-          follower_list_report_gateways (&self->followers, now_us));
+    follower_list_report_gateways (&self->followers, now_us, &status);
     if (operation->asker != 0) /* Another member has forwarded the request otherwise. */
         GIVE (status_reply, &status, user, operation->asker);
     purge_report_fill (self, &status);

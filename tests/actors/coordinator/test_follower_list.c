@@ -55,9 +55,12 @@ Test (follower_list, a_full_list_drops_the_follower_that_is_silent_for_the_longe
     follower_list_clear (&list);
 }
 
+/*  A gateway whose address begins with `group` is a member of one. */
 static bool s_note_gateway (follower_list_t *list, const char *address, uint64_t now_us)
 {
     gateway_status_t report = {0};
+    if (bytes_begin (bytes_text (address), bytes_text ("group")))
+        GIVE (gateway_status, &report, group, bytes_text ("shop"));
     GIVE (gateway_status, &report, name, bytes_text ("host"));
     GIVE (gateway_status, &report, address, bytes_text (address));
     GIVE (gateway_status, &report, silent, 99);
@@ -76,20 +79,26 @@ Test (follower_list, gateways_are_bounded_displace_no_follower_and_stay_for_an_h
     s_note (&list, "/backup", 1, 0);
     cr_assert_not (s_note_gateway (&list, "", 0));
     cr_assert_not (follower_list_note_gateway (&list, bytes_text ("\xc1"), 7, 0));
-    for (unsigned i = 0; i <= LIMIT_GATEWAYS_COUNT; i++) {
+    for (unsigned i = 0; i <= LIMIT_LISTED_GATEWAYS_COUNT; i++) {
         char address[16];
-        snprintf (address, sizeof address, ":%u", i);
-        cr_assert (s_note_gateway (&list, ":0", i) && s_note_gateway (&list, address, i));
+        snprintf (address, sizeof address, i == 2 ? "group:%u" : ":%u", i);
+        cr_assert (s_note_gateway (&list, ":0", 1000 * i + 1000) &&
+                   s_note_gateway (&list, address, 1000 * i));
     }
-    status_reply_t status = {.gateways = follower_list_report_gateways (&list, 2 * SECOND_US),
-                             .followers = follower_list_report (&list, 1, SECOND_US)};
+    status_reply_t status = {.followers = follower_list_report (&list, 1, SECOND_US)};
+    follower_list_report_gateways (&list, 2 * SECOND_US, &status);
+    const gateway_status_t *first = status.gateways.items, *more = status.more_gateways.items;
     cr_assert (status.gateways.count == LIMIT_GATEWAYS_COUNT && status.followers.count == 1);
-    cr_assert (bytes_equal (status.gateways.items[0].address, bytes_text (":0")));
-    cr_assert (bytes_equal (status.gateways.items[1].address, bytes_text (":64")));
-    cr_assert_eq (status.gateways.items[0].silent, 1999);
-    cr_assert_eq (status.gateways.items[0].user, 7, "the node names the user");
+    cr_assert_eq (status.more_gateways.count, LIMIT_LISTED_GATEWAYS_COUNT - LIMIT_GATEWAYS_COUNT);
+    cr_assert (bytes_equal (first[0].address, bytes_text ("group:2")),
+               "a group's member comes first");
+    cr_assert (bytes_equal (first[1].address, bytes_text (":0")), "then the latest report");
+    cr_assert (bytes_equal (more[status.more_gateways.count - 1].address, bytes_text (":3")),
+               "`:1` has made room");
+    cr_assert_eq (first[0].silent, 1998);
+    cr_assert_eq (first[1].user, 7, "the node names the user");
     codec_clear (&status_reply_schema, &status);
-    uint64_t later_us = FOLLOWER_LIST_KEEP_GATEWAY_US + SECOND_US;
-    cr_assert_eq (follower_list_report_gateways (&list, later_us).count, 0);
+    follower_list_report_gateways (&list, FOLLOWER_LIST_KEEP_GATEWAY_US + SECOND_US, &status);
+    cr_assert (status.gateways.count == 0 && !HAS (status_reply, &status, more_gateways));
     follower_list_clear (&list);
 }

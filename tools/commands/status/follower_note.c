@@ -28,8 +28,13 @@ static int s_compare (const json_t *left, const json_t *right, const char *place
 static void s_add_row (json_t *merged, const json_t *row, row_kind_t kind)
 {
     size_t at = 0, count = json_array_size (merged);
-    while (at < count && s_compare (json_array_get (merged, at), row, kind.place) < 0)
-        at++;
+    for (size_t end = count; at < end;) {
+        size_t middle = at + (end - at) / 2;
+        if (s_compare (json_array_get (merged, middle), row, kind.place) < 0)
+            at = middle + 1;
+        else
+            end = middle;
+    }
     bool known = at < count && s_compare (json_array_get (merged, at), row, kind.place) == 0;
     if (known && s_number (json_array_get (merged, at), "silent") <= s_number (row, "silent"))
         return;
@@ -48,6 +53,9 @@ static void s_add_reply (json_t **merged_p, const json_t *reply, row_kind_t kind
         *merged_p = json_array ();
     for (size_t i = 0; i < json_array_size (rows); i++)
         s_add_row (*merged_p, json_array_get (rows, i), kind);
+    const json_t *more = rows && kind.more ? json_object_get (reply, kind.more) : NULL;
+    for (size_t i = 0; i < json_array_size (more); i++)
+        s_add_row (*merged_p, json_array_get (more, i), kind);
 }
 
 json_t *follower_note_merge_rows (const json_t *view, const json_t *replies, row_kind_t kind)
@@ -62,7 +70,7 @@ json_t *follower_note_merge_rows (const json_t *view, const json_t *replies, row
 json_t *follower_note_merge (const json_t *view, const json_t *replies)
 {
     return follower_note_merge_rows (view, replies,
-                                     (row_kind_t){"followers", "folder", STOPPED_MS});
+                                     (row_kind_t){"followers", "folder", STOPPED_MS, NULL});
 }
 
 static void s_print_row (FILE *out, const json_t *row)

@@ -18,6 +18,7 @@ typedef struct {
     const char *list;  /* the field of `status` that has the rows */
     const char *place; /* This field and `name` identify a row. */
     json_int_t stopped_ms;
+    const char *more; /* a field that continues `list`, or NULL */
 } row_kind_t;
 
 /*  Works like follower_note_merge, for another kind of rows. */

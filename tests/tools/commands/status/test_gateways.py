@@ -52,6 +52,21 @@ class Gateways(ClusterCase):
             reply = ask(cluster[0], SECONDS, op="ping", gateway=wrong)
             self.assertEqual((reply["status"], reply["message"][:8]), ("bad_request", "gateway:"))
 
+    def test_a_node_lists_hundreds_and_says_when_it_is_full(self):
+        cluster = self.new_cluster(2).start()
+        client, addresses = self.client_of(cluster[1]), ["redis://somewhere:%d" % number for number in range(513)]
+
+        def status_after(count, *words):
+            for address in addresses[:count]:
+                client.send({"op": "ping", "gateway": harness.pack({"name": "host", "address": address})})
+                self.assertEqual(client.receive(SECONDS)["status"], "ok")
+            return Ran("--node", cluster[0].client_endpoint, "--timeout", "30000", "status", *words).out.decode()
+        status = json.loads(status_after(300, "--json"))
+        self.assertEqual(sorted(one["address"] for one in status["gateways"]), sorted(addresses[:300]))
+        self.assertEqual(status.keys() & {"more_gateways", "gateways_limit_warning"}, set())
+        self.assertEqual(len(ask(cluster[1], SECONDS, op="status")["gateways"]), 64, "0.12.0 refuses a longer list")
+        wait_for(lambda: "warning: the node %s has reached its limit of 512 gateways" % cluster[1].name in status_after(513), "the warning", SECONDS)
+
     def test_a_node_that_lists_none_gets_no_report(self):
         [endpoint] = harness.free_endpoints(1)
         node = zmq.Context.instance().socket(zmq.ROUTER)

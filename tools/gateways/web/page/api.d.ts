@@ -112,6 +112,7 @@ interface Status {
     followers?: Follower[];
     gateways?: Gateway[];
     gateways_warning?: string;
+    gateways_limit_warning?: string;
     restart_warnings?: string[];
     transfers: Transfer[];
     progress: {total: number, left: number, seconds: number, seconds_left: number | null} | null;

@@ -45,12 +45,13 @@ function update (parent, children)
 }
 
 /** @param {Status} status */
-export function showGateways ({gateways = [], gateways_warning: warning = '',
-    restart_warnings: restarts = []})
+export function showGateways ({gateways = [], gateways_warning: patterns = '',
+    gateways_limit_warning: limit = '', restart_warnings: restarts = []})
 {
-    const sentence = warning && `${warning[0].toUpperCase()}${warning.slice(1)}.`;
+    const sentence = [patterns, limit].filter(Boolean)
+        .map(warning => `${warning[0].toUpperCase()}${warning.slice(1)}.`).join(' ');
     $('gateways').hidden = !gateways.length;
-    $('gateways-warning').hidden = !warning;
+    $('gateways-warning').hidden = !sentence;
     if (sentence !== $('gateways-warning').textContent)
         $('gateways-warning').textContent = sentence;
     update($('gateway-rows'), gateways.map(row));
