@@ -71,14 +71,17 @@ static const option_t s_options[] = {
 const command_t command_redis = {
     .name = "redis",
     .summary = "Serve keys over the Redis protocol",
-    .help = "Serves strings, counters, hashes, sets and sorted sets, with expiry. While a majority "
-            "of a key's "
-            "owners is reachable, its writes take effect one after another, through any number of "
-            "gateways. Otherwise SET NX, WATCH and scripts get TRYAGAIN, and other writes merge. "
-            "Lists, streams and pub/sub are refused. The guide redis.md lists the commands and "
-            "the differences.\n\n"
-            "The gateway stores no keys, so you can run several. On SIGTERM it finishes open "
-            "commands and exits. If other machines can reach the address, a password is required.",
+    .help =
+        "Serves strings, counters, hashes, sets and sorted sets, with expiry. While a majority "
+        "of a key's "
+        "owners is reachable, its writes take effect one after another, through any number of "
+        "gateways. Otherwise SET NX, WATCH and scripts get TRYAGAIN, and other writes merge. "
+        "Lists, streams and pub/sub are refused. The guide redis.md lists the commands and "
+        "the differences.\n\n"
+        "While no node answers, commands on keys wait for up to 30 s. --timeout, --max-wait and "
+        "--sentinel each turn that off, except for --sessions.\n\n"
+        "The gateway stores no keys, so you can run several. On SIGTERM it finishes open "
+        "commands and exits. If other machines can reach the address, a password is required.",
     .example = "  cartwheel redis --node tcp://127.0.0.1:7101\n"
                "  redis-cli set session:17 alice ex 3600\n",
     .options = s_options,
