@@ -89,13 +89,13 @@ class DayTwo(installed.ShopOperator):
         self.restart_all(*last)
 
         self.pack_last_release()
-        for block in reversed(sections.pop("Upgrade, and go back")):
+        for block in reversed(sections.pop("Rolling upgrade and downgrade")):
             follow(block)
             self.restart_all(*last)
             version = self.on("db4", "cartwheeld --version").split()[-1]
             self.assertEqual(self.on("db4", "cartwheel ping").count(version), 3)
 
-        begin, end = sections.pop("Change the secret")
+        begin, end = sections.pop("Rotate the secret")
         follow(begin, *renew, end)
         self.expect_no_warning()
         self.wait_page("/api/status", "the nodes' events", lambda said: said.count('"stream":true') == 3)
