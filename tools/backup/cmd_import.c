@@ -25,6 +25,7 @@
 #include "core/key/import_plan.h"
 #include "tools/backup/redis/redis_import.h"
 #include "tools/backup/shared/redis_options.h"
+#include "tools/backup/text/expiry_time.h"
 #include "tools/backup/text/text_import.h"
 #include "tools/backup/restore/moment_import.h"
 
@@ -361,6 +362,8 @@ static command_exit_t s_import_from (const options_t *options, cw_client_t *clie
                    .json = options_given (options, "--json-value"),
                    .expiry = ttl ? ttl : options_text (options, "--expires-from"),
                    .expiry_is_ttl = ttl != NULL}};
+    if (options_given (options, "--time-zone"))
+        expiry_time_use_zone (options_text (options, "--time-zone"));
     if (s_is_text (options))
         return text_import (options, &text, client, name, file);
     import_t *self = memory_new (1, sizeof *self);
@@ -451,6 +454,12 @@ static const char *s_check_usage (const options_t *options)
         return "--expires-from and --ttl-from require --json-lines or --csv";
     if (expiries > 1)
         return "--expires-from and --ttl-from cannot be used together";
+    const char *zone = options_text (options, "--time-zone");
+    if (zone && !s_is_text (options))
+        return "--time-zone requires --json-lines or --csv";
+    if (zone && !expiry_time_knows_zone (zone))
+        return "--time-zone needs UTC, an offset such as +01:00, or a name such as Europe/Berlin "
+               "that is in this machine's time zone database (the package tzdata)";
     if (!options->count && !s_is_text (options) && !options_given (options, "--redis"))
         return "missing FILE";
     if (options_given (options, "--exclude") && !options_given (options, "--redis"))
@@ -481,6 +490,9 @@ static const option_t s_options[] = {
     {"--expires-from", "NAME", "let each key expire at the time in this column or JSON member",
      .non_empty = true, .once = true},
     {"--ttl-from", "NAME", "let each key expire after the seconds in this column or JSON member",
+     .non_empty = true, .once = true},
+    {"--time-zone", "ZONE",
+     "zone of the expiry times that have none, such as UTC, +01:00 or Europe/Berlin",
      .non_empty = true, .once = true},
     {"--skip-bad",
      .help = "skip invalid lines; by default, one invalid line cancels the whole import"},

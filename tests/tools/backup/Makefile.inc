@@ -8,6 +8,7 @@ unit_tests += %D%/unit
 	%D%/test_entry.c \
 	%D%/test_entry_batch.c \
 	%D%/test_entry_spool.c \
+	%D%/test_expiry_time.c \
 	%D%/test_json_pairs.c \
 	%D%/test_json_reader.c \
 	%D%/test_key_diff.c \

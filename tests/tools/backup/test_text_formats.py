@@ -248,6 +248,34 @@ class TextFormats(TextCase):
         form, text = "--csv", b"id,count,until\nlive,1,%d\nopen,2,NA" % end
         self.assertEqual(load("--expires-from", "until"), ({"live": 1, "open": 2}, {"live": True, "open": None}, []))
 
+    def test_expiry_times_of_databases(self):
+        end = int(time.time()) + 86400
+        shown = datetime.datetime.fromtimestamp(end + 19800, datetime.timezone.utc).strftime("%Y-%m-%d %H:%M:%S")
+        cells = {"ms": end * 1000, "fraction": f"{end}.25", "local": shown, "null": "NULL", "mysql": "\\N", "empty": "",
+                 "mongo": '"{""$date"":%d}"' % (end * 1000)}
+        table = ("id,end,note\n" + "".join(f"{key},{cell},\n" for key, cell in cells.items())).encode()
+        options = "--csv", "--key", "id", "--fields", "--expires-from", "end"
+        said = self.run_on("import", *options, stdin=table, status=REFUSED).err
+        self.assertEqual((re.findall(r"line \d+", said), "--time-zone" in said, self.exported()), (["line 4"], True, []))
+        self.run_on("import", *options, "--time-zone", "+05:30", stdin=table)
+        found = {one["key"]: one for one in self.exported()}
+        self.assertEqual(set(found), set(cells))
+        for key in "ms", "fraction", "local", "mongo":
+            self.assertAlmostEqual(datetime.datetime.fromisoformat(found[key]["key_expires"]).timestamp(), end, delta=300, msg=key)
+        self.assertEqual([found[key].get("key_expires") for key in ("null", "mysql", "empty")], [None] * 3)
+        self.assertEqual(self.run_on("get", "empty", "--fields").out, b"end\t\nnote\t\n")
+
+    def test_an_empty_cell_removes_the_expiry_time(self):
+        for header, layout in (("id,value,end", ["--fields"]), ("id,value,end", ["--value", "value"]), ("id,value,end", ["--json-value"]),
+                               ("id,count,end", [])):
+            self.wipe()
+            for cell, expires in ("3600", True), ("", False):
+                self.run_on("import", "--csv", "--key", "id", *layout, "--ttl-from", "end", stdin=f"{header}\nk,1,{cell}\n".encode())
+                self.assertEqual(["key_expires" in one for one in self.exported()], [expires], layout)
+        self.wipe()
+        self.run_on("import", "--csv", "--ttl-from", "end", stdin=b"key,field,value,ttl,end\nk,a,1,,3600\nk,b,2,,\nown,,3,3600,\n")
+        self.assertEqual({one["key"]: "key_expires" in one or "expires" in one for one in self.exported()}, {"k": True, "own": True})
+
     def imported(self, data, *options):
         """The values, and the messages."""
         self.wipe()

@@ -52,8 +52,8 @@ const char *moment_import_check (const options_t *options)
 {
     static const char *const own[] = {"--undo", "--list", "--output", NULL};
     static const char *const foreign[] = {
-        "--redis",    "--key",      "--key-prefix",   "--value",    "--fields", "--json-value",
-        "--skip-bad", "--encoding", "--expires-from", "--ttl-from", NULL};
+        "--redis",    "--key",      "--key-prefix",   "--value",    "--fields",    "--json-value",
+        "--skip-bad", "--encoding", "--expires-from", "--ttl-from", "--time-zone", NULL};
     static const char *const narrowing[] = {"--at",     "--prefix",     "--database", "--merge",
                                             "--revive", "--json-lines", "--csv",      NULL};
     const char *at = options_text (options, "--at");

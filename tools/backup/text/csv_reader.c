@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "expiry_time.h"
 #include "messages/memory.h"
 #include "tools/cli/command.h"
 #include "tools/common/json_text.h"
@@ -359,10 +360,10 @@ static bool s_is_short (const csv_reader_t *self)
     return false;
 }
 
-/*  Returns true if a column of numbers or times has "NA", which R writes for a missing value. */
+/*  Returns true if a column of numbers or times has a word for a missing value, such as NULL. */
 static bool s_is_missing (const char *name, bytes_t cell)
 {
-    return bytes_equal (cell, bytes_text ("NA")) &&
+    return expiry_time_is_null (cell) &&
            (strstr (name, "ttl") || strstr (name, "expires") || !strcmp (name, "count"));
 }
 

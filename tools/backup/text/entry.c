@@ -6,18 +6,16 @@
 #include <string.h>
 #include <strings.h>
 
+#include "expiry_time.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
-#include "tools/common/timestamp.h"
 #include "tools/common/base64.h"
 #include "tools/common/json_text.h"
 #include "tools/common/print.h"
 
-/*  2001. A smaller `expires` is a duration, or a spreadsheet's number of a day. */
-#define EARLIEST_S 1000000000
 #define SHOWN_BYTES 40u  /* of a value in an error */
 #define NAMES_BYTES 400u /* of a list of members in an error */
-#define NUMBER_BYTES 64u /* of a count or an expiry */
+#define NUMBER_BYTES 64u /* of a count or a ttl */
 
 const char *const entry_columns[] = {"key",         "value",   "base64",     "field",
                                      "count",       "expires", "key_base64", "field_base64",
@@ -232,7 +230,7 @@ static char *s_read_members (bytes_t object, level_t level, const entry_layout_t
         if (seen[i])
             return s_twice (at.name);
         seen[i] = true;
-        if (!json_text_is (at.value, 'n'))
+        if (!json_text_is (at.value, 'n') && !(i >= EXPIRES && expiry_time_is_missing (at.value)))
             members->of[i] = at.value;
     }
     return NULL;
@@ -361,19 +359,6 @@ static bool s_read_integer (bytes_t json, int64_t min, int64_t max, int64_t *num
     return whole && *number >= min && *number <= max;
 }
 
-static bool s_read_time (bytes_t json, uint64_t *time_ms)
-{
-    int64_t seconds;
-    if (s_read_integer (json, EARLIEST_S, UINT32_MAX, &seconds)) {
-        *time_ms = (uint64_t) seconds * 1000;
-        return true;
-    }
-    char *text = s_word (json);
-    bool valid = timestamp_parse (text, time_ms);
-    free (text);
-    return valid;
-}
-
 static char *s_read_expiry_value (bytes_t json, const char *name, bool relative, uint64_t now_ms,
                                   entry_expiry_t *expiry)
 {
@@ -385,9 +370,9 @@ static char *s_read_expiry_value (bytes_t json, const char *name, bool relative,
         expiry->ttl_s = seconds > 0 ? (uint32_t) seconds : 0;
         return NULL;
     }
-    if (!s_read_time (json, &expiry->expires_ms))
-        return s_wrong (name, json,
-                        "a time with its zone (2030-01-31T12:00:00Z) or seconds since 1970");
+    const char *wanted = expiry_time_read (json, &expiry->expires_ms);
+    if (wanted)
+        return s_wrong (name, json, wanted);
     if (expiry->expires_ms / 1000 > now_ms / 1000 + LIMIT_TTL_S)
         return s_wrong (name, json, "within ten years");
     return NULL;
@@ -408,7 +393,7 @@ static char *s_read_expiry (const members_t *members, bool of_key, entry_t *entr
                             : NULL;
 }
 
-/*  Reads the member that the layout names as the key's expiry. "NA" is R's missing value. */
+/*  Reads the member that the layout names as the key's expiry. */
 static char *s_read_chosen_expiry (bytes_t object, const entry_layout_t *layout, entry_t *entry)
 {
     bytes_t json = {0};
@@ -419,8 +404,8 @@ static char *s_read_chosen_expiry (bytes_t object, const entry_layout_t *layout,
             return s_twice (at.name);
         json = at.value;
     }
-    if (json.size == 0 || json_text_is (json, 'n') || json_text_equals (json, "") ||
-        json_text_equals (json, "NA"))
+    entry->key_persists = json.size == 0 || expiry_time_is_missing (json);
+    if (entry->key_persists)
         return NULL;
     entry_expiry_t *expiry = &entry->key_expiry;
     if (expiry->ttl_s || expiry->expires_ms)

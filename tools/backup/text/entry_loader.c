@@ -22,7 +22,7 @@ typedef enum {
     STEP_ADD,
     STEP_GET_WHOLE, /* a large count */
     STEP_RESTORE,
-    STEP_EXPIRE,  /* after single writes */
+    STEP_EXPIRE,  /* after single writes; also a persist */
     STEP_GET_ALL, /* a batch */
     STEP_WRITE
 } step_t;
@@ -42,7 +42,7 @@ typedef struct {
     size_t at;
     step_t step;
     bool batching;               /* `target` is then the whole key */
-    const entry_t *expiry_entry; /* the entry with the key's expiry time, or NULL */
+    const entry_t *expiry_entry; /* the result of s_find_expiry */
     bool expiry_written;
     state_draft_parts_t parts; /* of a large count */
     size_t part;               /* the next one to be restored */
@@ -113,7 +113,12 @@ static void s_send (loader_t *self, job_t *job, step_t step, request_t *request)
         GIVE (request, request, field, bytes_lend (entry->field));
     if (step == STEP_GET_WHOLE)
         GIVE (request, request, strict, true);
-    pipeline_send (self->pipeline, (size_t) (job - self->jobs), ops[step], entry->key, request);
+    const char *op = ops[step];
+    if (step == STEP_EXPIRE && request->persist) {
+        op = "persist";
+        *request = (request_t){0};
+    }
+    pipeline_send (self->pipeline, (size_t) (job - self->jobs), op, entry->key, request);
 }
 
 static void s_put (loader_t *self, job_t *job, const entry_t *entry)
@@ -181,8 +186,10 @@ static bool s_give_expiry (job_t *job, request_t *request)
         return false;
     if (job->expiry_entry->key_expiry.ttl_s > 0)
         GIVE (request, request, ttl, job->expiry_entry->key_expiry.ttl_s);
-    else
+    else if (job->expiry_entry->key_expiry.expires_ms > 0)
         GIVE (request, request, ends, job->expiry_entry->key_expiry.expires_ms);
+    else
+        GIVE (request, request, persist, true);
     job->expiry_written = true;
     return true;
 }
@@ -210,6 +217,24 @@ static bool s_batch (loader_t *self, job_t *job)
     return job->batching;
 }
 
+/*  Returns the last entry that gives the key an expiry time. Without that, it may return one
+ *  that removes the key's present time, which a write of fields would keep. It does not if a
+ *  value has a time of its own, which that would remove too. NULL: no expiry time is written. */
+static const entry_t *s_find_expiry (const entries_t *entries, uint64_t now_ms)
+{
+    const entry_t *last = NULL, *persists = NULL;
+    bool any = false;
+    for (const entry_t *entry = entries->items; entry < entries->items + entries->count; entry++) {
+        bool of_key = entry->key_expiry.ttl_s || entry->key_expiry.expires_ms;
+        if (of_key && !entry_has_expired (entry, now_ms) && (!last || entry->order > last->order))
+            last = entry;
+        if (entry->key_persists)
+            persists = entry;
+        any = any || entry->expiry.ttl_s || entry->expiry.expires_ms;
+    }
+    return last || any ? last : persists;
+}
+
 /*  False if no key is left. */
 static bool s_next_key (loader_t *self, job_t *job)
 {
@@ -219,11 +244,7 @@ static bool s_next_key (loader_t *self, job_t *job)
     if (!entry_spool_next (self->spool, &job->entries))
         return false;
     const entry_t *first = job->entries.items, *last = first + job->entries.count - 1;
-    for (const entry_t *entry = first; entry <= last; entry++)
-        if ((entry->key_expiry.ttl_s || entry->key_expiry.expires_ms) &&
-            !entry_has_expired (entry, s_now_ms (self)) &&
-            (!job->expiry_entry || entry->order > job->expiry_entry->order))
-            job->expiry_entry = entry;
+    job->expiry_entry = s_find_expiry (&job->entries, s_now_ms (self));
     job->batching = job->expiry_entry || !bytes_equal (first->field, last->field);
     return true;
 }

@@ -1,0 +1,196 @@
+/*  expiry_time.c - see expiry_time.h. */
+#include "expiry_time.h"
+
+#include <jansson.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <time.h>
+
+#include "line_reader.h"
+#include "messages/memory.h"
+#include "tools/common/json_text.h"
+#include "tools/common/print.h"
+#include "tools/common/timestamp.h"
+
+#define EARLIEST_S 1e9  /* 2001 */
+#define LATEST_S 0x1p32 /* 2106 */
+#define TEXT_BYTES 128u /* of a time, also in its objects */
+#define OFFSET_MAX_H 14 /* of a zone */
+#define FIRST_DAY_MS 86400000u
+#define DIGITS "0123456789"
+
+#define ANY_TIME \
+    "a time with its zone (2030-01-31T12:00:00Z), or seconds or milliseconds since 1970"
+
+static bool s_has_zone; /* TZ has the zone of the times without one. */
+
+/* ---- no time ---- */
+
+static bool s_is_word (bytes_t text, const char *word)
+{
+    return text.size == strlen (word) && !strncasecmp ((const char *) text.data, word, text.size);
+}
+
+bool expiry_time_is_null (bytes_t text)
+{
+    text = line_reader_trim (text);
+    return bytes_equal (text, bytes_text ("NA")) || bytes_equal (text, bytes_text ("\\N")) ||
+           s_is_word (text, "NULL");
+}
+
+bool expiry_time_is_missing (bytes_t json)
+{
+    bytes_t text = {0};
+    bool missing = json.size <= TEXT_BYTES && json_text_bytes (json, &text);
+    bytes_t word = missing ? line_reader_trim (text) : text;
+    missing =
+        missing && (word.size == 0 || expiry_time_is_null (word) || s_is_word (word, "infinity"));
+    bytes_clear (&text);
+    return missing;
+}
+
+/* ---- numbers ---- */
+
+/*  A spreadsheet's 1.89609E+12 has lost digits, so a text may have only R's small `e+`. A number
+ *  of this size has no single separator of thousands, so a comma is a decimal one. */
+static bool s_read_number (char *text, bool quoted, double *number)
+{
+    char *digits = text + (*text == '+'), *after = digits + strspn (digits, DIGITS);
+    if (after == digits || (quoted && strpbrk (after, "eE") && !strstr (after, "e+")))
+        return false;
+    if (*after == ',')
+        *after = '.';
+    while (digits[0] == '0' && digits + 1 < after)
+        digits++;
+    json_t *parsed = json_loads (digits, JSON_DECODE_ANY | JSON_DECODE_INT_AS_REAL, NULL);
+    *number = json_real_value (parsed);
+    bool valid = json_is_real (parsed);
+    json_decref (parsed);
+    return valid;
+}
+
+static const char *s_take_number (double number, bool is_ms, uint64_t *time_ms)
+{
+    static const double per_second[] = {1, 1e3, 1e6, 1e9};
+    for (size_t i = 0; i < sizeof per_second / sizeof *per_second; i++) {
+        double seconds = number / per_second[i];
+        if ((!is_ms || i == 1) && seconds >= EARLIEST_S && seconds < LATEST_S) {
+            *time_ms = (uint64_t) (seconds * 1000 + 0.5);
+            return NULL;
+        }
+    }
+    return is_ms ? "a time from 2001 to 2106" : ANY_TIME;
+}
+
+/* ---- dates ---- */
+
+static const char *s_read_date (const char *text, uint64_t *time_ms)
+{
+    if (timestamp_parse (text, time_ms))
+        return NULL;
+    timestamp_t read;
+    bool dated = strspn (text, DIGITS) == 4 && text[4] == '-';
+    switch (dated ? timestamp_read (text, s_has_zone ? TIMESTAMP_LOCAL : 0, 0, &read)
+                  : TIMESTAMP_UNKNOWN) {
+    case TIMESTAMP_UNKNOWN: return ANY_TIME;
+    case TIMESTAMP_REPEATED:
+        return "a time with its offset, because the clocks of --time-zone show this one twice";
+    case TIMESTAMP_SKIPPED: return "a time that the clocks of --time-zone do not skip";
+    case TIMESTAMP_OK: break;
+    }
+    *time_ms = read.time_ms;
+    if (read.time_ms < FIRST_DAY_MS)
+        return ANY_TIME; /* The start of 1970 often stands for "never". */
+    return s_has_zone ? NULL : "a time with its zone, unless you give one as in --time-zone UTC";
+}
+
+/* ---- any time ---- */
+
+/*  Returns the value of an object whose only member has this name, or else `json`. */
+static bytes_t s_unwrap (bytes_t json, const char *name)
+{
+    json_text_items_t at = json_text_items (json);
+    if (!json_text_next (&at) || !json_text_equals (at.name, name))
+        return json;
+    bytes_t value = at.value;
+    return json_text_next (&at) ? json : value;
+}
+
+static const char *s_read_value (bytes_t json, uint64_t *time_ms)
+{
+    bytes_t date = s_unwrap (json, "$date"), bytes = {0};
+    bytes_t value =
+        s_unwrap (s_unwrap (s_unwrap (date, "$numberLong"), "$numberInt"), "$numberDouble");
+    bool valid = json_text_bytes (value, &bytes) && !memchr (bytes.data, 0, bytes.size);
+    bytes_t word = valid ? line_reader_trim (bytes) : bytes_text ("");
+    char *text = memory_text (word.data, word.size);
+    bytes_clear (&bytes);
+    double number;
+    const char *wanted = s_read_number (text, json_text_is (value, '"'), &number)
+                             ? s_take_number (number, date.data != json.data, time_ms)
+                             : s_read_date (text, time_ms);
+    free (text);
+    return wanted;
+}
+
+const char *expiry_time_read (bytes_t json, uint64_t *time_ms)
+{
+    bytes_t text = {0};
+    if (json.size > TEXT_BYTES || !json_text_bytes (json, &text)) {
+        bytes_clear (&text);
+        return ANY_TIME;
+    }
+    /* A cell of CSV has an object as text. */
+    bytes_t inner = line_reader_trim (text);
+    bool is_object = json_text_is (inner, '{') && !json_text_check (inner, &(size_t){0});
+    const char *wanted = s_read_value (is_object ? inner : json, time_ms);
+    bytes_clear (&text);
+    return wanted;
+}
+
+/* ---- the zone ---- */
+
+/*  Returns the zone as a value of TZ, which the caller frees, or NULL. The C library would take an
+ *  unknown name for UTC, and "UTC+1" for an hour west of it. */
+static char *s_find_zone (const char *zone)
+{
+    if (!strcasecmp (zone, "UTC") || !strcasecmp (zone, "Z"))
+        return memory_string ("UTC0");
+    if (*zone == '+' || *zone == '-') {
+        struct tm parts = {0};
+        const char *rest = strptime (zone, "%z", &parts);
+        long minutes = labs (parts.tm_gmtoff) / 60;
+        if (!rest || *rest || minutes > OFFSET_MAX_H * 60L)
+            return NULL;
+        return print_format ("<ZONE>%c%ld:%02ld", *zone == '+' ? '-' : '+', minutes / 60,
+                             minutes % 60);
+    }
+    const char *folder = getenv ("TZDIR");
+    char *value = print_format (":%s/%s", folder && *folder ? folder : "/usr/share/zoneinfo", zone);
+    char magic[4] = "";
+    FILE *file = fopen (value + 1, "rbe");
+    bool known = file && fread (magic, sizeof magic, 1, file) == 1 && !memcmp (magic, "TZif", 4);
+    if (file)
+        fclose (file);
+    if (known)
+        return value;
+    free (value);
+    return NULL;
+}
+
+bool expiry_time_knows_zone (const char *zone)
+{
+    char *value = s_find_zone (zone);
+    bool known = value != NULL;
+    free (value);
+    return known;
+}
+
+void expiry_time_use_zone (const char *zone)
+{
+    char *value = s_find_zone (zone);
+    s_has_zone = value && setenv ("TZ", value, 1) == 0;
+    free (value);
+}
