@@ -205,7 +205,7 @@ class BadDay(installed.ShopOperator):
                 self.power_off(name)
             for name in RESTORED:
                 self.on(name, "systemctl stop cartwheel; rm -r /var/lib/cartwheel/node")
-            self.do(*self.steps("day-two.md", "Restore everything"))
+            self.do(*self.steps("day-two.md", "Disaster recovery"))
             self.on("db4", CARTWHEEL + "put cluster restored")
             for customer in self.customers:
                 customer.clusters.clear()

@@ -118,7 +118,7 @@ class DayTwo(installed.ShopOperator):
         for name in last:
             self.on(name, "systemctl start --no-block cartwheel")
         self.wait("db4", "journalctl -u cartwheel | grep 'they wait for each other'", "the advice in the log")
-        follow(*sections.pop("Restore everything"))
+        follow(*sections.pop("Disaster recovery"))
         self.on("ops", "systemd-run --unit shop bash /root/shop")
         self.restart_all(*last)
         self.expect_no_warning()
