@@ -76,7 +76,7 @@ class Recovery(installed.ShopOperator):
         self.stop_db2("cd %s; page=$(($(grep -abo paid data.db | tail -n 1 | cut -d: -f1) / 4096)); "
                       "dd if=/dev/zero of=data.db conv=notrunc bs=4096 count=1 seek=$page" % DATA)
         self.wait_for_log("cartwheeld --salvage")
-        [salvage] = self.steps("A folder is damaged")
+        [salvage] = self.steps("Data corruption")
         self.assertIn(re.search("`(.*)`", self.refused("--salvage"))[1], salvage)
         self.assertIn("--set node/data=" + DATA, self.refused("--export /root/all.export"))
         self.do(salvage)
