@@ -34,6 +34,7 @@ libsimulator_a_SOURCES += \
 	%D%/network.c %D%/network.h \
 	%D%/node_settings.c %D%/node_settings.h \
 	%D%/operator.c %D%/operator.h \
+	%D%/purge_backlog.c %D%/purge_backlog.h \
 	%D%/purge_scenes.c %D%/purge_scenes.h \
 	%D%/queue.c %D%/queue.h \
 	%D%/random_clients.c %D%/random_clients.h \

@@ -60,6 +60,11 @@ uint32_t names_redis_number (bytes_t name)
     return s_number (name, bytes_text ("redis-"));
 }
 
+uint32_t names_burst_number (bytes_t name)
+{
+    return s_number (name, bytes_text ("burst-"));
+}
+
 bool names_is_aside (bytes_t name)
 {
     return names_lock_number (name) != UINT32_MAX || names_redis_number (name) != UINT32_MAX ||

@@ -20,8 +20,9 @@ bytes_t names_lock (uint32_t key, char *text, size_t size);
 uint32_t names_lock_number (bytes_t name);
 bytes_t names_redis (uint32_t key, char *text, size_t size);
 uint32_t names_redis_number (bytes_t name);
-/*  Names a key of burst.h or turn_clients.h. */
+/*  These name and number a key of burst.h, turn_clients.h or purge_backlog.h. */
 bytes_t names_burst (uint32_t key, char *text, size_t size);
+uint32_t names_burst_number (bytes_t name);
 /*  Returns true for these three kinds of key. */
 bool names_is_aside (bytes_t name);
 

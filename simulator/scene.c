@@ -24,6 +24,7 @@
 typedef struct scene {
     scene_call_t calls[CALLS_COUNT];
     size_t count;
+    uint64_t offered; /* requests of scene_offer; their numbers follow those of all calls */
 } scene_t;
 
 void scene_plan (scenario_t *plan, uint32_t nodes, uint8_t n, void (*play) (sim_t *sim))
@@ -84,9 +85,9 @@ bool scene_has (bytes_t connection)
 
 void scene_answer (sim_t *sim, bytes_t connection, bytes_t frame)
 {
-    if (sim->scene == NULL)
-        return;
     size_t number = bytes_read_number (connection.data, connection.size);
+    if (sim->scene == NULL || number >= CALLS_COUNT)
+        return;
     scene_call_t *call = &sim->scene->calls[number];
     if (call->status != STATUS_NO_NODE) {
         sim_fail (sim, "answered", "call %zu of the scene is answered twice", number);
@@ -99,6 +100,21 @@ void scene_answer (sim_t *sim, bytes_t connection, bytes_t frame)
                  status_name (call->status));
 }
 
+static void s_post (sim_t *sim, const node_t *node, letter_t *letter)
+{
+    sim_after (sim, 100,
+               (action_t){.kind = ACTION_ARRIVE, .who = (uint32_t) node->index, .letter = letter});
+    sim->score.operations++;
+}
+
+void scene_offer (sim_t *sim, const node_t *node, op_t op, bytes_t key, request_t request)
+{
+    GIVE (request, &request, op, bytes_text (op_name (op)));
+    GIVE (request, &request, key, key);
+    s_post (sim, node,
+            side_requests_letter (&request, CALLS_COUNT + sim->scene->offered++, CONNECTION_BYTES));
+}
+
 const scene_call_t *scene_send (sim_t *sim, const node_t *node, op_t op, request_t request)
 {
     scene_t *self = sim->scene;
@@ -109,9 +125,7 @@ const scene_call_t *scene_send (sim_t *sim, const node_t *node, op_t op, request
     letter_t *letter = side_requests_letter (&request, self->count, CONNECTION_BYTES);
     trace_bytes (&sim->trace, sim->now_us, letter->frame, "scene: call %zu to node%zu, %s",
                  self->count, node->index + 1, op_name (op));
-    sim_after (sim, 100,
-               (action_t){.kind = ACTION_ARRIVE, .who = (uint32_t) node->index, .letter = letter});
-    sim->score.operations++;
+    s_post (sim, node, letter);
     self->calls[self->count].status = STATUS_NO_NODE;
     return &self->calls[self->count++];
 }

@@ -47,6 +47,8 @@ void scene_reach (sim_t *sim, bool holds, const char *sentence);
 
 /*  Sends a request, with the scene's key if the op needs one. */
 const scene_call_t *scene_send (sim_t *sim, const node_t *node, op_t op, request_t request);
+/*  Sends a request on another key, as load. Its reply is dropped. */
+void scene_offer (sim_t *sim, const node_t *node, op_t op, bytes_t key, request_t request);
 /*  Waits for the reply, or for the request's time-out. */
 const scene_call_t *scene_wait (sim_t *sim, const scene_call_t *call);
 /*  Sends a request that must succeed, or find no value, and returns its reply. */

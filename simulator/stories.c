@@ -22,6 +22,7 @@
 #include "redis_clients.h"
 #include "deadline_scenes.h"
 #include "directed_scenarios.h"
+#include "purge_backlog.h"
 #include "purge_scenes.h"
 #include "resize_scenarios.h"
 #include "short_scenes.h"
@@ -528,6 +529,7 @@ static const story_t s_stories[] = {
     {"tidy-missed-delete", 0, tidy_scenes_missed_delete},
     {"tidy-fast-clocks", 0, tidy_scenes_fast_clocks},
     {"tidy-since", 0, tidy_scenes_since},
+    {"purge-backlog", 0, purge_backlog_direct},
     {"twin-hint", 0, twin_scenes_hint},
     {"twin-fields", 0, twin_scenes_fields},
     {"twin-late-try", 0, twin_scenes_late_try},
