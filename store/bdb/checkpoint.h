@@ -56,7 +56,7 @@ void checkpoint_attend (checkpoint_t *self);
 bool checkpoint_claim (checkpoint_t *self, bool wait);
 void checkpoint_release (checkpoint_t *self);
 
-/*  Berkeley DB locks its list of cached files while a checkpoint syncs them, which can take seconds.
+/*  Berkeley DB locks its list of cached files while a checkpoint syncs them, maybe for seconds.
  *  The cache's statistics need that lock, and so does each open or close of a cached file. So the
  *  replica's thread makes such calls only with the claim, or between these two functions. The first
  *  returns false if the call might have to wait, and true during the pauses of a checkpoint. */
