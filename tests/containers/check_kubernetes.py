@@ -477,7 +477,7 @@ def two_volumes():
 def scale():
     before = field("pod " + " ".join(NODES), "..metadata.uid")
     run("kubectl uncordon h5")
-    run(section("More nodes"))
+    run(section("Scaling out"))
     healthy(5)
     assert len(set(field("pods -l app=cartwheel", ".items[*].spec.nodeName").split())) == 5
     assert len(run("kubectl exec cartwheel-4 -- printenv CARTWHEELD_CLUSTER_SEEDS").split()) == 5
@@ -487,7 +487,7 @@ def scale():
     run("kubectl scale statefulset/cartwheel --replicas 5")
     healthy(5)
     load.check()
-    run(section("Fewer nodes").replace("helm upgrade", "helm upgrade --force-conflicts"))  # as the page says, after `kubectl scale`
+    run(section("Scaling in").replace("helm upgrade", "helm upgrade --force-conflicts"))  # as the page says, after `kubectl scale`
     run("kubectl cordon h5")
     assert field("pod " + " ".join(NODES), "..metadata.uid") == before
 
@@ -514,7 +514,7 @@ def reinstall():
 def restore_everything():
     volume = field("pvc/data-cartwheel-0", ".spec.volumeName")
     with load.pause:
-        run(section("Restore everything"), moment=backed_up())
+        run(section("Disaster recovery"), moment=backed_up())
         load.connect()
     assert field("pvc/data-cartwheel-0", ".spec.volumeName") != volume
 
