@@ -41,6 +41,7 @@ libsimulator_a_SOURCES += \
 	%D%/read_scenes.c %D%/read_scenes.h \
 	%D%/redis_burst.c %D%/redis_burst.h \
 	%D%/redis_clients.c %D%/redis_clients.h \
+	%D%/redis_requests.c %D%/redis_requests.h \
 	%D%/region_operator.c %D%/region_operator.h \
 	%D%/resize_scenarios.c %D%/resize_scenarios.h \
 	%D%/return_scenes.c %D%/return_scenes.h \

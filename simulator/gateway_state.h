@@ -21,9 +21,13 @@
 /*  What a gateway says about a client's command. */
 typedef struct {
     uint32_t client;
-    bytes_t reply; /* in RESP2; borrowed */
-    bool ends;   /* If false, a write is under way, and the command gets `reply` after its `ok`. */
-    bool merged; /* With `ends`: the command was downgraded, for lack of a majority. */
+    uint32_t serial; /* counts the client's commands at this process, from 1 */
+    bytes_t reply;   /* in RESP2; borrowed */
+    /* If false, a write is under way, and the command gets `reply` after its `ok`. For an EXEC,
+     * that reply lacks the length of the array. */
+    bool ends;
+    bool changed;     /* With `ends`: the command, or an earlier try, may have changed its key. */
+    bool merged;      /* With `ends`: the command was downgraded, for lack of a majority. */
     bool catching_up; /* With `ends`: it counts as merged, because its owners are catching up. */
 } gateway_news_t;
 
@@ -70,7 +74,7 @@ typedef struct gateway_program {
     void (*start) (sim_gateway_t *gateway, const char *endpoints);
     /*  Frees the process, which has `ends`. It may advance `ahead_us` until its requests fail. */
     void (*stop) (sim_gateway_t *gateway);
-    /*  Takes a whole command of a client that has no other one open. No bytes: it has hung up. */
+    /*  Takes whole commands of a client. No bytes: it has hung up. */
     void (*receive) (sim_gateway_t *gateway, uint32_t client, bytes_t command);
     /*  Runs one pass of the event loop. Returns the ms until the next one is due. */
     long (*pass) (sim_gateway_t *gateway);

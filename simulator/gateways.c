@@ -142,6 +142,18 @@ void gateways_send_words (sim_t *sim, uint32_t gateway, uint32_t client, const b
     s_post (sim, gateway, client, buffer_take (&command));
 }
 
+void gateways_send_pipeline (sim_t *sim, uint32_t gateway, uint32_t client, bytes_t lines)
+{
+    assert (client != ALARM && lines.size > 0 && lines.data[lines.size - 1] == '\n');
+    for (const char *line = (const char *) lines.data, *end = line + lines.size, *next; line < end;
+         line = next + 1) {
+        next = memchr (line, '\n', (size_t) (end - line));
+        trace_say (&sim->trace, sim->now_us, "client %u of gateway%u: %.*s", client, gateway + 1,
+                   (int) (next - line), line);
+    }
+    s_post (sim, gateway, client, bytes_copy (lines.data, lines.size));
+}
+
 void gateways_send (sim_t *sim, uint32_t gateway, uint32_t client, const char *format, ...)
 {
     char text[COMMAND_BYTES];
@@ -149,10 +161,9 @@ void gateways_send (sim_t *sim, uint32_t gateway, uint32_t client, const char *f
     va_start (arguments, format);
     size_t size = (size_t) vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
-    assert (size < sizeof text && client != ALARM);
-    trace_say (&sim->trace, sim->now_us, "client %u of gateway%u: %s", client, gateway + 1, text);
+    assert (size < sizeof text);
     text[size] = '\n';
-    s_post (sim, gateway, client, bytes_copy (text, size + 1));
+    gateways_send_pipeline (sim, gateway, client, bytes_view (text, size + 1));
 }
 
 void gateways_hang_up (sim_t *sim, uint32_t gateway, uint32_t client)

@@ -1,5 +1,5 @@
 /*  gateways.h - runs Redis gateways (gateway_state.h) beside the nodes, and carries the commands of
- *  their clients. A client is a number, and sends its next command only after a reply.
+ *  their clients. A client is a number, and sends again only after it has all its replies.
  */
 #ifndef CARTWHEEL_SIM_GATEWAYS_H
 #define CARTWHEEL_SIM_GATEWAYS_H
@@ -22,7 +22,9 @@ void gateways_stop (sim_t *sim);
 /*  Sends an inline command. */
 void gateways_send (sim_t *sim, uint32_t gateway, uint32_t client, const char *format, ...)
     __attribute__ ((format (printf, 4, 5)));
-/*  Closes a client's connection for good. The listener still gets the reply to its open command. */
+/*  Sends several inline commands at once. Each ends with a newline. */
+void gateways_send_pipeline (sim_t *sim, uint32_t gateway, uint32_t client, bytes_t lines);
+/*  Closes a client's connection for good. The listener still gets the replies to its commands. */
 void gateways_hang_up (sim_t *sim, uint32_t gateway, uint32_t client);
 /*  Sends one as client 0, and waits. Returns the reply, which is valid until the next call. If none
  *  comes, it fails `answered`, and returns no bytes. */

@@ -1,11 +1,15 @@
-/*  redis_clients.h - clients that send the commands of a string through two to four gateways
- *  (gateways.h), beside the clients of any story. They race in bursts, and checkers/one_redis.h
- *  judges them. One key is a tally, which also gets the plain increments of native clients.
+/*  redis_clients.h - clients that race in bursts through two to four gateways (gateways.h), beside
+ *  the clients of any story. checkers/one_redis.h judges them. One key is a tally, which only gets
+ *  increments.
  *
- *  A seed draws the gateways' options: the defaults, or --no-merge, which may come with
- *  --no-discovery or --exact. If it kills or pauses nodes, it does so to gateways too. Checkers:
+ *  Without plan.redis_types they send single commands on strings, and native clients add to the
+ *  tally too. With it they use all types, expiry times, MULTI and pipelines, and some hang up.
+ *
+ *  A seed draws the gateways' options. If it kills or pauses nodes, it does so to gateways too.
+ *  With plan.redis_types it also pauses all nodes at once, so that commands wait. Checkers:
  *
  *  - `needless-merge`: without faults, no command merges.
+ *  - `abandoned`: no write begins long after its client has hung up.
  *  - `answered`: after the faults, each command gets its reply.
  */
 #ifndef CARTWHEEL_SIM_REDIS_CLIENTS_H

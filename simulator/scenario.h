@@ -163,6 +163,8 @@ typedef struct {
     bool locks;   /* further clients make conditional writes (lock_clients.h) */
     bool redis;   /* further clients use Redis gateways (redis_clients.h) */
     bool clocks_differ; /* with `redis`: the clocks differ by some ms */
+    bool
+        redis_types; /* with `redis`: they use all types, expiry times and pipelines, and hang up */
     uint32_t deletes;   /* of 100 operations on keys, at most */
     uint32_t stall_us;  /* the longest pause of a single thread; 0: only whole processes pause */
     uint32_t linger_us; /* the longest delay of a doubled frame; 0: the default */

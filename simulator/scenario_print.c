@@ -4,13 +4,15 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-static void s_print_founders (const scenario_t *self)
+static void s_print_parts (const scenario_t *self)
 {
     for (uint32_t i = 0; i < self->shards_count; i++)
         printf ("; node%u is a shard of node%u", self->first_count - self->shards_count + i + 1,
                 self->shard_of[i] + 1u);
     if (scenario_reconfigures (self))
         printf ("; %u nodes found the cluster", self->first_count);
+    if (self->redis)
+        printf ("; Redis clients use %s", self->redis_types ? "all types" : "strings");
 }
 
 void scenario_print (const scenario_t *self)
@@ -73,7 +75,7 @@ void scenario_print (const scenario_t *self)
     if (self->regions_count > 0)
         printf ("; %u regions, %u ms apart: %s", self->regions_count, self->remote_delay_us / 1000,
                 plots[self->plot]);
-    s_print_founders (self);
+    s_print_parts (self);
     for (size_t i = 0; i < self->reconfigs_count; i++)
         printf ("%s %s%s%s after %.1f s", i == 0 ? "; then" : ",",
                 reconfig_name (self->reconfigs[i].kind),

@@ -631,3 +631,31 @@ void stories_draw (const story_t *story, uint64_t seed, uint32_t ops_count, scen
     while (!story->direct (plan))
         scenario_draw (plan, rng_next (&others), ops_count);
 }
+
+bool stories_redis_is_due (uint64_t seed)
+{
+    rng_t rng; /* Stories choose their variants by the seed's remainders, so this does not. */
+    rng_seed (&rng, seed ^ 0x7479706573);
+    return rng_below (&rng, 4) > 0;
+}
+
+/*  Returns true if the cluster may end without a majority of n. A write that was being decided then
+ *  stays open, and its key is never purged. */
+static bool s_may_lack_majority (const scenario_t *plan)
+{
+    uint32_t needed = plan->settings.n / 2u + 1;
+    for (size_t i = 0; i < plan->reconfigs_count; i++)
+        needed +=
+            plan->reconfigs[i].kind == RECONFIG_LEAVE || plan->reconfigs[i].kind == RECONFIG_REMOVE;
+    return plan->first_count - plan->shards_count < needed;
+}
+
+void stories_add_redis (const story_t *story, scenario_t *plan)
+{
+    if (story->weight == 0 || plan->redis || !s_may_serve_redis (plan) ||
+        (plan->purges && s_may_lack_majority (plan)))
+        return;
+    plan->redis = plan->redis_types = true;
+    if (plan->plot >= PLOT_CUTS) /* As in s_redis. Clients that hang up leave further requests. */
+        plan->settings.in_flight_count += 16 * REDIS_CLIENTS_COUNT;
+}

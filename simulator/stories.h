@@ -30,4 +30,11 @@ const story_t *stories_of_seed (uint64_t seed);
 /*  Draws a plan with `ops_count` client operations. If that is 0, the seed draws the number. */
 void stories_draw (const story_t *story, uint64_t seed, uint32_t ops_count, scenario_t *plan);
 
+/*  Returns true for the three seeds in four that get Redis clients unless the caller decides. */
+bool stories_redis_is_due (uint64_t seed);
+/*  Adds Redis clients that use all types (redis_clients.h) to a plan of this story. That comes
+ *  after the draw, so that without it a seed keeps its run: kept seeds and broken builds rely on
+ *  that. A plan stays as it is if it has Redis clients already, or does not suit them. */
+void stories_add_redis (const story_t *story, scenario_t *plan);
+
 #endif

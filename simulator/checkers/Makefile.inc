@@ -31,6 +31,7 @@ libsimulator_a_SOURCES += \
 	%D%/ownership.c %D%/ownership.h \
 	%D%/parked_messages.c %D%/parked_messages.h \
 	%D%/read_quorum.c %D%/read_quorum.h \
+	%D%/redis_model.c %D%/redis_model.h \
 	%D%/region_loss.c %D%/region_loss.h \
 	%D%/remote_links.c %D%/remote_links.h \
 	%D%/repeated_mints.c %D%/repeated_mints.h \

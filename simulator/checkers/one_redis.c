@@ -2,6 +2,8 @@
 #include "one_redis.h"
 
 #include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
 
 #include "core/hash.h"
 #include "core/key/object.h"
@@ -15,14 +17,12 @@
 #define DEAD_ENDS_COUNT (1u << 16) /* A search that meets half as many gives no verdict. */
 #define EFFECTS_MAX 3u             /* of one SET */
 #define TWINS_COUNT (63u - REDIS_COMMANDS_COUNT) /* Each step of a search has a bit. */
-#define ABSENT INT64_MIN
+#define ROUNDING_MS 2                            /* The nodes and the gateways count whole ms. */
+#define NEVER_MS (INT64_MAX / 2)
 
-const char *one_redis_verb (redis_verb_t verb)
+bool one_redis_is_native (const redis_request_t *request)
 {
-#define VERB(name) #name,
-    static const char *const names[] = {REDIS_VERBS (VERB)};
-#undef VERB
-    return names[verb];
+    return request->steps[0].verb == REDIS_ADD || request->steps[0].verb == REDIS_LOOK;
 }
 
 int64_t one_redis_value (unsigned number)
@@ -38,42 +38,34 @@ int64_t one_redis_number (bytes_t text)
     return number;
 }
 
-static int64_t s_shown (redis_string_t string)
+static bool s_is (const redis_command_t *command, redis_verb_t verb)
 {
-    return string.has_value || string.has_count ? string.value + string.count : ABSENT;
+    return command->request.count == 1 && command->request.steps[0].verb == verb;
 }
 
-bool one_redis_writes (redis_verb_t verb, redis_string_t seen)
+static bool s_is_plain_set (const redis_command_t *command)
 {
-    if (verb == REDIS_DEL || verb == REDIS_GETDEL || verb == REDIS_SETXX || verb == REDIS_SETNX)
-        return (s_shown (seen) == ABSENT) == (verb == REDIS_SETNX);
-    return verb != REDIS_GET && verb != REDIS_LOOK;
+    return s_is (command, REDIS_SET) || s_is (command, REDIS_PSETEX);
 }
 
-/*  Returns true if one Redis with this key gives the command's reply. */
-static bool s_fits (const redis_command_t *command, int64_t shown)
+static const redis_step_t *s_last_step (const redis_command_t *command)
 {
-    int64_t seen = s_shown (command->seen);
-    switch ((int) command->verb) {
-    case REDIS_SET: return true;
-    case REDIS_DEL:
-    case REDIS_SETNX:
-    case REDIS_SETXX: return (seen == ABSENT) == (shown == ABSENT);
-    default: return seen == shown;
-    }
+    return &command->request.steps[command->request.count - 1];
 }
 
-static redis_string_t s_apply (const redis_command_t *command, redis_string_t string)
+/*  A MULTI is only a renewal if the command before its PEXPIRE has changed nothing. */
+static bool s_is_renewal (const redis_command_t *command)
 {
-    if (command->outcome == REDIS_READ)
-        return string;
-    if (command->verb == REDIS_DEL || command->verb == REDIS_GETDEL)
-        return (redis_string_t){0};
-    if (command->verb != REDIS_INCR)
-        return (redis_string_t){.has_value = true, .value = command->argument};
-    string.has_count = true;
-    string.count += command->argument;
-    return string;
+    int64_t first = command->reply.numbers[0];
+    return s_last_step (command)->verb == REDIS_PEXPIRE &&
+           (command->request.count == 1 || first == REDIS_WRONGTYPE ||
+            (command->request.steps[0].verb == REDIS_SADD && first == 0));
+}
+
+/*  Returns true if the command writes without a decision. */
+static bool s_is_plain_write (const redis_command_t *command)
+{
+    return command->outcome >= REDIS_UNSURE && (s_is_plain_set (command) || s_is_renewal (command));
 }
 
 /* ---- times ---- */
@@ -88,20 +80,81 @@ static uint64_t s_end_us (const redis_command_t *command)
     return command->outcome == REDIS_UNSURE ? UINT64_MAX : command->ended_us;
 }
 
+static int64_t s_min_ms (uint64_t us)
+{
+    return (int64_t) (us / 1000) - ROUNDING_MS;
+}
+
+static int64_t s_max_ms (uint64_t us)
+{
+    return us == UINT64_MAX ? NEVER_MS : (int64_t) (us / 1000) + ROUNDING_MS;
+}
+
+/*  Returns true if both commands were answered on one connection, and so have that order. */
+static bool s_share_order (const redis_command_t *one, const redis_command_t *other)
+{
+    return one->connection == other->connection && one->outcome != REDIS_UNSURE &&
+           other->outcome != REDIS_UNSURE;
+}
+
+/*  Returns true if `write` is a write, and may come before or after the command. */
+static bool s_races (const redis_command_t *write, const redis_command_t *command)
+{
+    return write != command && s_is_write (write) && !s_share_order (write, command) &&
+           write->began_us <= s_end_us (command) && command->began_us <= s_end_us (write);
+}
+
 static bool s_overlaps_write (const redis_key_t *key, const redis_command_t *command)
 {
     for (const redis_command_t *other = key->commands; other < key->commands + key->count; other++)
-        if (other != command && s_is_write (other) && other->began_us <= s_end_us (command) &&
-            command->began_us <= s_end_us (other))
+        if (s_races (other, command))
             return true;
     return false;
 }
 
 static bool s_is_late (const sim_t *sim, const redis_key_t *key, const redis_command_t *command)
 {
-    return command->verb == REDIS_SET && s_overlaps_write (key, command) &&
+    return s_is_plain_write (command) && s_overlaps_write (key, command) &&
            (s_end_us (command) - command->wrote_us > TIMELY_US ||
             sim->redis->misled_us >= key->commands[0].began_us);
+}
+
+/*  Returns true if an expiry time that a command has set may pass within the range. */
+static bool s_may_expire (const redis_key_t *key, redis_range_t range)
+{
+    for (const redis_command_t *one = key->commands; one < key->commands + key->count; one++) {
+        int64_t ttl_ms = s_last_step (one)->ttl_ms;
+        if (s_is_write (one) && redis_model_sets_expiry (s_last_step (one)) &&
+            s_min_ms (one->began_us) + ttl_ms <= range.max &&
+            s_max_ms (s_end_us (one)) + ttl_ms >= range.min)
+            return true;
+    }
+    return false;
+}
+
+/*  Returns true if the key may expire while this plain write races with another write. */
+static bool s_races_at_expiry (const redis_key_t *key, const redis_command_t *plain)
+{
+    for (const redis_command_t *one = key->commands; one < key->commands + key->count; one++)
+        if (s_is_plain_write (plain) && s_races (one, plain) &&
+            s_may_expire (key, (redis_range_t){s_min_ms (plain->began_us),
+                                               s_max_ms (MAX (s_end_us (one), s_end_us (plain)))}))
+            return true;
+    return false;
+}
+
+/*  Returns the time up to which the key must behave as in one Redis. */
+static uint64_t s_judged_us (const sim_t *sim, const redis_key_t *key)
+{
+    uint64_t until_us = key->forfeit_us;
+    if ((key->uses & REDIS_EXPIRY) && sim->redis->misled_first_us > 0)
+        until_us = MIN (until_us, sim->redis->misled_first_us);
+    /* A late write may lose only a part of a hash, or only its expiry time. */
+    for (const redis_command_t *one = key->commands; one < key->commands + key->count; one++)
+        if ((key->uses != REDIS_STRING && s_is_late (sim, key, one)) ||
+            s_races_at_expiry (key, one))
+            until_us = MIN (until_us, one->began_us);
+    return until_us;
 }
 
 /* ---- the search for an order ---- */
@@ -110,6 +163,8 @@ typedef struct {
     const redis_command_t *command;
     bool optional, late;
     uint64_t end_us;
+    bool again;      /* It is a further effect of a plain write. */
+    uint64_t behind; /* the steps that its pipeline puts before it, as bits */
 } order_step_t;
 
 typedef struct {
@@ -120,9 +175,9 @@ typedef struct {
 } search_t;
 
 /*  Returns true if the search was here before. */
-static bool s_revisits (search_t *self, uint64_t left, redis_string_t string)
+static bool s_revisits (search_t *self, uint64_t left, const redis_state_t *state)
 {
-    int64_t words[] = {(int64_t) left, s_shown (string), string.has_value};
+    uint64_t words[] = {left, hash_bytes (bytes_view (state, sizeof *state))};
     uint64_t hash = hash_bytes (bytes_view (words, sizeof words)) | 1;
     size_t at = hash / 2 % DEAD_ENDS_COUNT;
     while (self->dead_ends[at] != 0 && self->dead_ends[at] != hash)
@@ -133,8 +188,37 @@ static bool s_revisits (search_t *self, uint64_t left, redis_string_t string)
     return known;
 }
 
-/*  Returns true if the steps in the set `left` have an order that begins with this string. */
-static bool s_search (search_t *self, uint64_t left, redis_string_t string)
+static bool s_search (search_t *self, uint64_t left, const redis_state_t *state);
+
+/*  Returns true if the step can take effect now, and the steps in the set `rest` after it. */
+static bool s_try (search_t *self, const order_step_t *step, uint64_t rest,
+                   const redis_state_t *before)
+{
+    const redis_command_t *command = step->command;
+    redis_range_t when = {s_min_ms (command->began_us), s_max_ms (step->end_us)};
+    redis_state_t state = *before;
+    if (before->expiry.max != 0 && before->expiry.max < when.min)
+        return false;
+    if (step->again && before->type != 0) { /* Only its expiry time may take effect again. */
+        state.expiry = redis_model_expiry (s_last_step (command), when);
+        if (s_search (self, rest, &state))
+            return true;
+        state = *before;
+    }
+    if (!redis_model_run (&state, &command->request, when, &command->reply))
+        return false;
+    if (s_search (self, rest, &state))
+        return true;
+    for (int64_t kept = step->late ? before->items[0].count : 0; kept > 0; kept--) {
+        state.items[0].count = kept;
+        if (s_search (self, rest, &state))
+            return true;
+    }
+    return false;
+}
+
+/*  Returns true if the steps in the set `left` have an order that begins with this state. */
+static bool s_search (search_t *self, uint64_t left, const redis_state_t *state)
 {
     uint64_t first_end_us = UINT64_MAX;
     for (size_t i = 0; i < self->count; i++)
@@ -142,23 +226,19 @@ static bool s_search (search_t *self, uint64_t left, redis_string_t string)
             first_end_us = self->steps[i].end_us;
     if (first_end_us == UINT64_MAX || self->dead_ends_count > DEAD_ENDS_COUNT / 2)
         return true;
-    if (s_revisits (self, left, string))
+    if (s_revisits (self, left, state))
         return false;
     for (size_t i = 0; i < self->count; i++) {
         const order_step_t *step = &self->steps[i];
-        const redis_command_t *command = step->command;
         uint64_t rest = left & ~(UINT64_C (1) << i);
-        if (rest == left || command->began_us > first_end_us)
+        if (rest == left || step->command->began_us > first_end_us || (step->behind & left))
             continue;
-        if ((s_fits (command, s_shown (string)) &&
-             s_search (self, rest, s_apply (command, string))) ||
-            (step->optional && step->end_us == first_end_us && s_search (self, rest, string)))
+        if (s_try (self, step, rest, state) ||
+            (step->optional && step->end_us == first_end_us && s_search (self, rest, state)))
             return true;
-        for (int64_t kept = step->late ? string.count : 0; kept > 0; kept--)
-            if (s_search (self, rest, (redis_string_t){true, true, command->argument, kept}))
-                return true;
     }
-    return false;
+    return state->expiry.max != 0 && state->expiry.min <= s_max_ms (first_end_us) &&
+           s_search (self, left, &(redis_state_t){0});
 }
 
 /*  Returns until when a SET may take effect a second time. That is its reply, unless a write beside
@@ -167,70 +247,80 @@ static bool s_search (search_t *self, uint64_t left, redis_string_t string)
 static uint64_t s_twin_end_us (const redis_key_t *key, const redis_command_t *set)
 {
     uint64_t end_us = UINT64_MAX;
-    if (!s_overlaps_write (key, set))
+    if (!s_is_plain_set (set) || !s_overlaps_write (key, set))
         return s_end_us (set);
     for (const redis_command_t *by = key->commands; by < key->commands + key->count; by++) {
-        uint64_t by_us = by->verb == REDIS_INCR ? by->ended_us : by->began_us - 1;
+        uint64_t by_us = s_is (by, REDIS_INCR) ? by->ended_us : by->began_us - 1;
         if (by->outcome == REDIS_WRITTEN && by->began_us > s_end_us (set) && by_us < end_us)
             end_us = by_us;
     }
     return end_us;
 }
 
-static bool s_has_order (const sim_t *sim, const redis_key_t *key)
+/*  Returns how often the command may take effect. The mints of a renewal are not counted. */
+static unsigned s_effects (const redis_key_t *key, const redis_command_t *command)
+{
+    if (!s_is_plain_write (command))
+        return 1;
+    if (!s_is_renewal (command))
+        return MIN (command->mints, EFFECTS_MAX);
+    bool missed = s_is (command, REDIS_PEXPIRE) && command->reply.numbers[0] == 0;
+    return missed || s_overlaps_write (key, command) ? 2 : 1;
+}
+
+/*  A read at rest comes long after each write, also after one that has failed. */
+static bool s_is_in_order (const redis_key_t *key, const redis_command_t *read)
+{
+    return read->at_rest || !s_overlaps_write (key, read);
+}
+
+/*  Returns true if the commands up to `until_us` have an order. With `read`, that is the only read
+ *  among them, and it needs to show only the writes that have ended before it began. */
+static bool s_has_order (const sim_t *sim, const redis_key_t *key, uint64_t until_us,
+                         const redis_command_t *read)
 {
     search_t search = {.dead_ends = memory_new (DEAD_ENDS_COUNT, sizeof *search.dead_ends)};
     size_t twins = 0;
     for (const redis_command_t *one = key->commands; one < key->commands + key->count; one++) {
-        bool late = s_is_late (sim, key, one);
-        if (one->outcome == REDIS_READ ? one->verb == REDIS_LOOK || !s_overlaps_write (key, one)
-                                       : s_is_write (one))
-            search.steps[search.count++] = (order_step_t){one, late, late, s_end_us (one)};
-        for (unsigned mint = 1; s_is_write (one) && one->verb == REDIS_SET && mint < one->mints &&
-                                mint < EFFECTS_MAX && twins++ < TWINS_COUNT;
-             mint++)
-            search.steps[search.count++] =
-                (order_step_t){one, true, late, s_twin_end_us (key, one)};
+        bool late = s_is_late (sim, key, one), ends = s_end_us (one) < until_us;
+        if (read != NULL && one != read)
+            ends = s_end_us (one) < read->began_us || (one < read && s_share_order (one, read));
+        bool counts =
+            one->outcome == REDIS_READ && ends && read == NULL && s_is_in_order (key, one);
+        if (one != read && !counts && !(s_is_write (one) && one->began_us < until_us))
+            continue;
+        order_step_t step = {one, late, late, ends ? s_end_us (one) : UINT64_MAX, false, 0};
+        for (size_t i = 0; i < search.count; i++)
+            if (!search.steps[i].optional && s_share_order (search.steps[i].command, one))
+                step.behind |= UINT64_C (1) << i;
+        search.steps[search.count++] = step;
+        for (unsigned i = 1; i < s_effects (key, one) && twins++ < TWINS_COUNT; i++)
+            search.steps[search.count++] = (order_step_t){
+                one, true, late, ends ? s_twin_end_us (key, one) : UINT64_MAX, true, 0};
     }
-    bool found = s_search (&search, (UINT64_C (1) << search.count) - 1, (redis_string_t){0});
+    bool found = s_search (&search, (UINT64_C (1) << search.count) - 1, &(redis_state_t){0});
     free (search.dead_ends);
     return found;
 }
 
-/* ---- other reads ---- */
-
-/*  Returns true if a write began after `since_us`, and was answered before the read. */
-static bool s_is_replaced (const sim_t *sim, const redis_key_t *key, uint64_t since_us,
-                           const redis_command_t *read)
-{
-    for (const redis_command_t *by = key->commands; by < key->commands + key->count; by++)
-        if (by->outcome == REDIS_WRITTEN && by->began_us > since_us &&
-            by->ended_us < read->began_us && !s_is_late (sim, key, by))
-            return true;
-    return false;
-}
-
-static bool s_is_fresh (const sim_t *sim, const redis_key_t *key, const redis_command_t *read)
-{
-    bool fresh = s_fits (read, ABSENT) && !s_is_replaced (sim, key, 0, read);
-    for (const redis_command_t *one = key->commands; one < key->commands + key->count; one++) {
-        if (!s_is_write (one) || one->began_us > read->ended_us)
-            continue;
-        fresh |= s_fits (read, s_shown (s_apply (one, one->seen))) &&
-                 !s_is_replaced (sim, key, s_end_us (one), read);
-        fresh |= s_is_late (sim, key, one) && read->seen.value == one->argument;
-    }
-    return fresh;
-}
-
 /* ---- the tally ---- */
+
+/*  Returns true if the run can lose no write that a single node has acknowledged. */
+static bool s_keeps_merges (const scenario_t *plan)
+{
+    return plan->redis_types && !scenario_loses (plan) && !scenario_reconfigures (plan) &&
+           plan->settings.durability == DURABILITY_BATCH;
+}
 
 static void s_check_tally (sim_t *sim, const redis_key_t *key, const redis_command_t *read)
 {
-    uint64_t rest = (uint64_t) (read->seen.value + read->seen.count);
+    int64_t shown = read->reply.numbers[0] == REDIS_NIL ? 0 : read->reply.numbers[0];
+    uint64_t rest = (uint64_t) (shown - (s_is_write (read) ? read->request.steps[0].argument : 0));
     for (unsigned i = 0; i < key->count; i++, rest >>= 2) {
         const redis_command_t *one = &key->commands[i];
-        bool must = one->outcome == REDIS_WRITTEN && one->ended_us < read->began_us;
+        bool must = one->outcome == REDIS_WRITTEN &&
+                    (one->ended_us < read->began_us || (one < read && s_share_order (one, read)));
+        must |= one->acknowledged && read->at_rest && s_keeps_merges (&sim->plan);
         if ((rest & 3) > s_is_write (one) || (rest & 3) < must)
             sim_fail (sim, "tally", "increment %u counts %u times in the read of command %td", i,
                       (unsigned) (rest & 3), read - key->commands);
@@ -266,30 +356,35 @@ static void s_check_shares (sim_t *sim, unsigned key)
     }
 }
 
+static void s_check_key (sim_t *sim, unsigned number)
+{
+    const redis_key_t *key = &sim->redis->keys[number];
+    uint64_t until_us = s_judged_us (sim, key);
+    for (const redis_command_t *one = key->commands; one < key->commands + key->count; one++) {
+        /* A command that has failed has no time of its end. */
+        if (one->outcome == REDIS_VOID || (until_us < UINT64_MAX && s_end_us (one) >= until_us))
+            continue;
+        sim->score.commands++;
+        if (number == REDIS_TALLY && !one->merged && !s_is (one, REDIS_ADD))
+            s_check_tally (sim, key, one);
+        else if (number != REDIS_TALLY && one->outcome == REDIS_READ &&
+                 !s_has_order (sim, key, one->ended_us + 1, one))
+            sim_fail (sim, "redis-read", "command %td of redis-%u shows no recent write",
+                      one - key->commands, number);
+    }
+    if (number == REDIS_TALLY)
+        return;
+    if (!s_has_order (sim, key, until_us, NULL))
+        sim_fail (sim, "one-redis", "no order of the commands of redis-%u gives their replies",
+                  number);
+    if (key->uses == REDIS_STRING && key->forfeit_us == UINT64_MAX)
+        s_check_shares (sim, number);
+}
+
 void one_redis_check (sim_t *sim)
 {
-    for (unsigned number = 0; number < sim->redis->used && !sim->failed; number++) {
-        const redis_key_t *key = &sim->redis->keys[number];
-        if (key->forfeit)
-            continue;
-        for (const redis_command_t *one = key->commands; one < key->commands + key->count; one++) {
-            bool has_read =
-                one->outcome == REDIS_READ || (s_is_write (one) && one->verb > REDIS_ADD);
-            has_read &= !one->merged;
-            sim->score.commands += one->outcome != REDIS_VOID;
-            if (number == REDIS_TALLY && has_read)
-                s_check_tally (sim, key, one);
-            else if (one->outcome == REDIS_READ && !s_is_fresh (sim, key, one))
-                sim_fail (sim, "redis-read", "command %td of redis-%u shows no recent write",
-                          one - key->commands, number);
-        }
-        if (number == REDIS_TALLY)
-            continue;
-        if (!s_has_order (sim, key))
-            sim_fail (sim, "one-redis", "no order of the commands of redis-%u gives their replies",
-                      number);
-        s_check_shares (sim, number);
-    }
+    for (unsigned number = 0; number < sim->redis->used && !sim->failed; number++)
+        s_check_key (sim, number);
 }
 
 /* ---- faults ---- */
@@ -302,18 +397,27 @@ static bool s_has_lost_majority (const sim_t *sim)
     return (unsigned) __builtin_popcount (lost) > n / 2;
 }
 
-void one_redis_open_key (sim_t *sim)
+void one_redis_open_key (sim_t *sim, unsigned uses)
 {
     if (sim->redis->used == 0)
         sim->redis->starts = s_starts (sim);
-    if (sim->redis->used < REDIS_KEYS_COUNT)
-        sim->redis->keys[sim->redis->used++].forfeit = s_has_lost_majority (sim);
+    if (sim->redis->used == REDIS_KEYS_COUNT)
+        return;
+    redis_key_t *key = &sim->redis->keys[sim->redis->used++];
+    key->uses = uses;
+    key->forfeit_us = s_has_lost_majority (sim) ? 0 : UINT64_MAX;
+}
+
+void one_redis_forfeit (redis_key_t *key, uint64_t since_us)
+{
+    key->forfeit_us = MIN (key->forfeit_us, since_us);
 }
 
 void one_redis_lose (sim_t *sim, bool only_unflushed)
 {
     for (unsigned key = 0; sim->redis != NULL && key < sim->redis->used; key++)
-        sim->redis->keys[key].forfeit |= only_unflushed || s_has_lost_majority (sim);
+        if (only_unflushed || s_has_lost_majority (sim))
+            one_redis_forfeit (&sim->redis->keys[key], sim->now_us);
 }
 
 void one_redis_watch (sim_t *sim, const node_t *node, const message_t *message)
@@ -322,6 +426,8 @@ void one_redis_watch (sim_t *sim, const node_t *node, const message_t *message)
         return;
     if (node->clock_ms > REDIS_SKEW_MS || node->clock_ms < -REDIS_SKEW_MS)
         sim->redis->misled_us = sim->now_us;
+    if (sim->redis->misled_first_us == 0)
+        sim->redis->misled_first_us = sim->redis->misled_us;
     if (message == NULL || message->type != MESSAGE_mint || !message->mint.several)
         return;
     uint32_t key = names_redis_number (message->mint.key);

@@ -98,6 +98,7 @@ try () {
     [ "$checker" = same-trace ] || twice=0
     local run=("$own/broken" --story "$story" --checker "$checker" --twice "$twice" "${known[@]}")
     if grep -qx 'shards: yes' "$patch"; then run+=(--shards); else run+=(--no-shards); fi
+    if grep -qx 'redis: yes' "$patch"; then run+=(--redis); else run+=(--no-redis); fi
     grep -qx 'samples: yes' "$patch" || run+=(--no-samples)
     # A change of an actor shifts the timing of all runs. The scenario of the named seed still suits
     # the mistake, so other schedules of it come before other seeds. A low seed means a common

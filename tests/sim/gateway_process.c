@@ -13,6 +13,7 @@
 #include "tools/gateways/redis/intake.h"
 #include "tools/gateways/redis/batches/batcher.h"
 
+#define JOBS_MAX_COUNT 64u /* of a connection; each has a bit in `writes` */
 #define LOOK_MS 500
 #define SURVEY_MS 10000u
 #define SURVEY_AGAIN_MS 200u /* after a failure */
@@ -20,9 +21,13 @@
 typedef struct redis_connection {
     caller_t caller; /* must be the first member */
     uint32_t client;
-    words_t words; /* of the command, until it starts */
+    bytes_t input; /* the client's commands; owned */
+    size_t parsed; /* bytes of `input` */
     uint64_t arrived_ms;
-    bool writes; /* The listener knows of the write that is under way. */
+    job_t *next_job;   /* It is parsed, and waits to be started. */
+    size_t job_count;  /* the length of caller.jobs */
+    uint32_t answered; /* commands */
+    uint64_t writes;   /* A bit for each job: the listener knows of the write that is under way. */
     TAILQ_ENTRY (redis_connection) busy;
 } redis_connection_t;
 
@@ -154,79 +159,141 @@ static redis_connection_t *s_connect (process_t *self, uint32_t client)
                                     .id = client + 1u,
                                     .socket = gateway_machine_descriptor (),
                                     .login = s_login (self, client),
-                                    .window = 1};
+                                    .window = JOB_PIPELINE_COUNT};
     TAILQ_INIT (&connection->caller.jobs);
     return connection;
 }
 
-static void s_receive (sim_gateway_t *gateway, uint32_t client, bytes_t command)
+/*  Returns the words of the connection's next command. */
+static words_t s_parse (redis_connection_t *connection)
+{
+    bytes_t input = connection->input;
+    words_t words = {0};
+    resp_parser_t parser;
+    resp_parser_init (&parser);
+    connection->parsed += resp_parser_feed (
+        &parser, bytes_view (input.data + connection->parsed, input.size - connection->parsed),
+        &words);
+    resp_parser_clear (&parser);
+    assert (words.count > 0);
+    return words;
+}
+
+static void s_take_input (process_t *self, redis_connection_t *connection, bytes_t commands)
+{
+    assert (connection->input.size == 0);
+    connection->input = bytes_lend (commands);
+    connection->parsed = 0;
+    words_t words = s_parse (connection);
+    connection->input = (bytes_t){0};
+    if (bytes_equal (words.items[0], bytes_text ("HTTP"))) {
+        s_begin_http (self, connection->client, words);
+        return;
+    }
+    free (words.items);
+    connection->input = bytes_copy (commands.data, commands.size);
+    connection->parsed = 0;
+    connection->arrived_ms = clock_now_ms ();
+    TAILQ_INSERT_TAIL (&self->busy, connection, busy);
+    caller_wake (&connection->caller);
+}
+
+static void s_receive (sim_gateway_t *gateway, uint32_t client, bytes_t commands)
 {
     gateway_machine_enter (gateway);
     redis_connection_t *connection = s_connect (gateway->process, client);
-    if (command.size == 0) {
+    if (commands.size == 0)
         connection->caller.socket = -1;
-        gateway_machine_enter (NULL);
-        return;
-    }
-    assert (connection->words.count == 0 && TAILQ_EMPTY (&connection->caller.jobs));
-    resp_parser_t parser;
-    resp_parser_init (&parser);
-    resp_parser_feed (&parser, command, &connection->words);
-    resp_parser_clear (&parser);
-    assert (connection->words.count > 0);
-    if (bytes_equal (connection->words.items[0], bytes_text ("HTTP"))) {
-        s_begin_http (gateway->process, client, connection->words);
-        connection->words = (words_t){0};
-    } else {
-        connection->arrived_ms = clock_now_ms ();
-        TAILQ_INSERT_TAIL (&gateway->process->busy, connection, busy);
-        caller_wake (&connection->caller);
-    }
+    else
+        s_take_input (gateway->process, connection, commands);
     gateway_machine_enter (NULL);
 }
 
-static void s_tell (const process_t *self, const redis_connection_t *connection, const job_t *job)
+/*  `place` is that of the job among the connection's open ones, from 0. */
+static void s_tell (const process_t *self, const redis_connection_t *connection, const job_t *job,
+                    uint32_t place, bytes_t reply)
 {
     const gateway_news_t news = {.client = connection->client,
-                                 .reply = buffer_view (&job->action.reply.buffer),
+                                 .serial = connection->answered + place + 1,
+                                 .reply = reply,
                                  .ends = job->state == JOB_DONE,
+                                 .changed = job->changed || job->on_key.maybe_stored,
                                  .merged = job->command.merged,
                                  .catching_up = job->command.catching_up};
     if (!self->gateway->ends)
         self->gateway->listener (self->gateway->sim, &news);
 }
 
-static void s_serve (process_t *self, redis_connection_t *connection)
+/*  Answers the oldest job, or starts the next one, as in connection.c. Returns whether it could. */
+static bool s_step (process_t *self, redis_connection_t *connection)
 {
     caller_t *caller = &connection->caller;
     job_t *job = TAILQ_FIRST (&caller->jobs);
-    if (connection->words.count > 0) {
-        job = intake_take (caller, connection->words);
-        connection->words = (words_t){0};
-        job_note_arrival (job, connection->arrived_ms);
-        TAILQ_INSERT_TAIL (&caller->jobs, job, sibling);
-        batcher_start_job (job);
+    if (job != NULL && job->state == JOB_DONE) {
+        s_tell (self, connection, job, 0, buffer_view (&job->action.reply.buffer));
+        TAILQ_REMOVE (&caller->jobs, job, sibling);
+        job_destroy (&job);
+        connection->job_count--;
+        connection->answered++;
+        connection->writes >>= 1;
+        return true;
     }
-    if (job == NULL || job->state != JOB_DONE)
+    if (connection->next_job == NULL && connection->parsed < connection->input.size &&
+        (job == NULL || (!job->command.exclusive && connection->job_count < caller->window))) {
+        connection->next_job = intake_take (caller, s_parse (connection));
+        job_note_arrival (connection->next_job, connection->arrived_ms);
+    }
+    if (connection->next_job == NULL || (connection->next_job->command.exclusive && job != NULL))
+        return false;
+    TAILQ_INSERT_TAIL (&caller->jobs, connection->next_job, sibling);
+    connection->job_count++;
+    assert (connection->job_count <= JOBS_MAX_COUNT);
+    caller->since_idle.pipelines |= connection->job_count >= JOB_PIPELINE_COUNT;
+    batcher_start_job (connection->next_job);
+    connection->next_job = NULL;
+    return true;
+}
+
+static void s_serve (process_t *self, redis_connection_t *connection)
+{
+    while (s_step (self, connection))
+        ;
+    if (connection->job_count > 0 || connection->input.size == 0)
         return;
-    s_tell (self, connection, job);
+    bytes_clear (&connection->input);
     TAILQ_REMOVE (&self->busy, connection, busy);
-    TAILQ_REMOVE (&caller->jobs, job, sibling);
-    job_destroy (&job);
-    caller_note_idle (caller);
-    connection->writes = false;
+    caller_note_idle (&connection->caller);
+}
+
+/*  Appends the replies that a job has so far. DEL and EXEC have theirs in their children. Returns
+ *  true if the job has changed its key. */
+static bool s_collect (const job_t *job, buffer_t *replies)
+{
+    bool changed = job->changed;
+    if (TAILQ_EMPTY (&job->children))
+        buffer_append (replies, job->action.reply.buffer.data, job->action.reply.buffer.size);
+    for (job_t *child = TAILQ_FIRST (&job->children); child; child = TAILQ_NEXT (child, sibling))
+        changed |= s_collect (child, replies);
+    return changed;
 }
 
 /*  If a write's outcome stays unknown, only this tells the checkers what its commands have read. */
 static void s_tell_writes (process_t *self)
 {
     for (redis_connection_t *one = TAILQ_FIRST (&self->busy); one; one = TAILQ_NEXT (one, busy)) {
-        const job_t *job = TAILQ_FIRST (&one->caller.jobs);
-        if (!TAILQ_EMPTY (&job->children)) /* DEL has one for its key. */
-            job = TAILQ_FIRST (&job->children);
-        if (job->changed && !one->writes)
-            s_tell (self, one, job);
-        one->writes = job->changed;
+        uint64_t writes = 0;
+        uint32_t place = 0;
+        for (const job_t *job = TAILQ_FIRST (&one->caller.jobs); job;
+             job = TAILQ_NEXT (job, sibling), place++) {
+            buffer_t replies;
+            buffer_init (&replies, LIMIT_REDIS_REPLY_BYTES);
+            if (job->state != JOB_DONE && s_collect (job, &replies))
+                writes |= UINT64_C (1) << place;
+            if ((writes & ~one->writes) >> place & 1)
+                s_tell (self, one, job, place, buffer_view (&replies));
+            buffer_clear (&replies);
+        }
+        one->writes = writes;
     }
 }
 

@@ -37,11 +37,12 @@ static bool s_take_mark (char **line, const char *mark)
 }
 
 /*  A line of seeds.txt is a seed, with or without a story before it. After both, the number of
- *  operations may follow. The run gets shards or samples only by the marks before them. */
+ *  operations may follow. The run gets shards, samples or Redis clients of all types only by the marks before them. */
 static int s_run_kept (char *line, const options_t *options, totals_t *totals)
 {
     bool shards = s_take_mark (&line, "--shards ");
     bool samples = s_take_mark (&line, "--samples ");
+    bool redis = s_take_mark (&line, "--redis ");
     char *rest, *end, *first = strtok_r (line, " ", &rest), *second = strtok_r (NULL, " ", &rest);
     if (!first)
         return -1;
@@ -56,6 +57,8 @@ static int s_run_kept (char *line, const options_t *options, totals_t *totals)
     own.shards = shards;
     own.no_shards = !shards;
     own.no_samples = !samples;
+    own.redis = redis;
+    own.no_redis = !redis;
     runner_run ((run_t){story, seed}, &own, totals);
     return 0;
 }
@@ -105,11 +108,13 @@ static int s_read (const char *path, int (*take) (char *, const options_t *, tot
 
 static int s_usage (void)
 {
-    fprintf (stderr,
-             "usage: sim [--story NAME | --stories] [--seeds N] [--first S] [--seed S] [--ops K]\n"
-             "           [--kept FILE] [--known FILE] [--checker NAME] [--schedule N] [--twice N]\n"
-             "           [--for SECONDS] [--stop | --keep-going] [--hashes] [--verbose]\n"
-             "           [--shards | --no-shards] [--no-samples] [--search] [--max-load N]\n");
+    fprintf (
+        stderr,
+        "usage: sim [--story NAME | --stories] [--seeds N] [--first S] [--seed S] [--ops K]\n"
+        "           [--kept FILE] [--known FILE] [--checker NAME] [--schedule N] [--twice N]\n"
+        "           [--for SECONDS] [--stop | --keep-going] [--hashes] [--verbose]\n"
+        "           [--shards | --no-shards] [--redis | --no-redis] [--no-samples] [--search]\n"
+        "           [--max-load N]\n");
     return 2;
 }
 
@@ -127,11 +132,12 @@ static bool *s_flag (const char *name, options_t *options)
     const struct {
         const char *name;
         bool *flag;
-    } flags[] = {{"--verbose", &options->verbose}, {"--hashes", &options->hashes},
-                 {"--shards", &options->shards},   {"--no-shards", &options->no_shards},
-                 {"--stop", &options->stop},       {"--keep-going", &options->keep_going},
-                 {"--stories", &options->stories}, {"--no-samples", &options->no_samples},
-                 {"--search", &options->search}};
+    } flags[] = {{"--verbose", &options->verbose},  {"--hashes", &options->hashes},
+                 {"--shards", &options->shards},    {"--no-shards", &options->no_shards},
+                 {"--stop", &options->stop},        {"--keep-going", &options->keep_going},
+                 {"--stories", &options->stories},  {"--no-samples", &options->no_samples},
+                 {"--search", &options->search},    {"--redis", &options->redis},
+                 {"--no-redis", &options->no_redis}};
     for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++)
         if (strcmp (name, flags[i].name) == 0)
             return flags[i].flag;
@@ -180,7 +186,7 @@ static int s_options (int argc, char **argv, options_t *options)
         i++;
     }
     bool clash = (options->story && options->stories) || (options->stop && options->keep_going) ||
-                 (options->shards && options->no_shards) ||
+                 (options->shards && options->no_shards) || (options->redis && options->no_redis) ||
                  (options->search && (options->stories || options->kept || options->checker));
     return clash ? -1 : 0;
 }

@@ -57,6 +57,7 @@ void runner_add (totals_t *sum, const totals_t *part)
     sum->seeds += part->seeds;
     sum->twice += part->twice;
     sum->failed += part->failed;
+    sum->redis += part->redis;
     s_add (&sum->score, &part->score);
     for (size_t i = 0; i < MEASURES_MAX_COUNT; i++) {
         sum->taken[i] += part->taken[i];
@@ -69,6 +70,11 @@ static bool s_gets_shards (run_t run, const options_t *options)
     return options->shards || (!options->no_shards && shard_draw_is_due (run.seed));
 }
 
+static bool s_gets_redis (run_t run, const options_t *options)
+{
+    return options->redis || (!options->no_redis && stories_redis_is_due (run.seed));
+}
+
 static void s_print_plan (run_t run, const sim_t *sim)
 {
     printf ("seed %" PRIu64 " of %s: ", run.seed, run.story->name);
@@ -79,6 +85,7 @@ void runner_print_replay (run_t run, const options_t *options)
 {
     printf ("    replay: sim --story %s --seed %" PRIu64, run.story->name, run.seed);
     printf (s_gets_shards (run, options) ? " --shards" : " --no-shards");
+    printf (s_gets_redis (run, options) ? " --redis" : " --no-redis");
     if (options->no_samples)
         printf (" --no-samples");
     if (options->ops > 0)
@@ -95,7 +102,8 @@ static const char *s_known (run_t run, const options_t *options, const totals_t 
 {
     if (options->ops > 0 || options->schedule > 0 || options->checker != NULL ||
         options->max_load > 0 || options->no_samples ||
-        s_gets_shards (run, options) != shard_draw_is_due (run.seed))
+        s_gets_shards (run, options) != shard_draw_is_due (run.seed) ||
+        s_gets_redis (run, options) != stories_redis_is_due (run.seed))
         return NULL;
     for (size_t i = 0; i < totals->known_count; i++)
         if (totals->known[i].run.story == run.story && totals->known[i].run.seed == run.seed)
@@ -115,6 +123,8 @@ static sim_t *s_new (run_t run, const options_t *options, totals_t *totals, bool
     stories_draw (run.story, run.seed, options->ops, &plan);
     if (s_gets_shards (run, options))
         shard_draw (&plan);
+    if (s_gets_redis (run, options))
+        stories_add_redis (run.story, &plan);
     plan.settings.samples_latency |= !options->no_samples;
     sim_t *sim = sim_new_planned (&plan, verbose);
     sim->gateway_program = &gateway_process_program;
@@ -189,6 +199,7 @@ void runner_run (run_t run, const options_t *options, totals_t *totals)
         s_print_plan (run, first);
     sim_run (first);
     s_add (&totals->score, &first->score);
+    totals->redis += first->plan.redis_types && !scenario_calm (&first->plan);
     if (s_runs_twice (options, totals))
         s_run_again (run, first, options, totals);
     totals->seeds++;
@@ -231,8 +242,8 @@ void runner_print_counts (const totals_t *totals)
     for (int i = 0; i < STATUS_COUNT; i++)
         printf (" %s %" PRIu64, status_name ((status_t) i), score->statuses[i]);
     printf ("; %" PRIu64 " conditional writes, %" PRIu64 " steps of the short path, %" PRIu64
-            " commands of Redis\nfaults:",
-            score->revisions, score->short_steps, score->commands);
+            " commands of Redis, with all types and under faults in %" PRIu64 " runs\nfaults:",
+            score->revisions, score->short_steps, score->commands, totals->redis);
     for (int i = 0; i < FAULT_COUNT; i++)
         printf (" %s %" PRIu64, fault_name ((fault_t) i), score->faults[i]);
     printf ("\n%" PRIu64 " messages between nodes, %" PRIu64 " restarts, %" PRIu64

@@ -25,6 +25,8 @@ typedef struct {
     bool stories;         /* each seed runs in each story */
     bool shards;          /* each run gets shards */
     bool no_shards;       /* none does; without either, the seed decides */
+    bool redis;           /* each run that suits them gets Redis clients of all types */
+    bool no_redis;        /* none does; without either, the seed decides */
     bool no_samples;      /* The nodes take no samples of latency, unless the story needs them. */
     const story_t *story; /* NULL: that of each seed */
     const char *known;
@@ -47,6 +49,7 @@ typedef struct {
     uint64_t seeds;
     uint64_t twice; /* of the seeds */
     uint64_t failed;
+    uint64_t redis; /* runs in which Redis clients of all types have met drawn faults */
     score_t score;
     uint64_t taken[MEASURES_MAX_COUNT];  /* by measure: the runs that took it, ... */
     uint64_t missed[MEASURES_MAX_COUNT]; /* ... and those that missed it */
