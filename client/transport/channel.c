@@ -1,6 +1,7 @@
 /*  channel.c - see channel.h. */
 #include "channel.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <netdb.h>
@@ -208,6 +209,7 @@ static const char *s_explain (int error)
 /*  Moves to the next address. After the last, starts over with a longer time-out. */
 static void s_next_address (channel_t *self, int error)
 {
+    assert (self->addresses > 0); /* An attempt begins only when the host has an address. */
     /* An address of a family that this machine lacks says less than the address before it. */
     bool unusable = error == EAFNOSUPPORT || error == EADDRNOTAVAIL || error == ENETUNREACH;
     channel_close (self, unusable && self->next % self->addresses != 0 ? self->status.failure
