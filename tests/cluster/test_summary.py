@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_summary.py - a start takes its counts from the summary (docs/operate/operations.md, A start), and reads no record for them."""
+"""test_summary.py - a start takes its counts from the summary (docs/operate/operations.md, Startup time), and reads no record for them."""
 import os
 import shutil
 
