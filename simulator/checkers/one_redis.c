@@ -420,6 +420,14 @@ void one_redis_lose (sim_t *sim, bool only_unflushed)
             one_redis_forfeit (&sim->redis->keys[key], sim->now_us);
 }
 
+static bool s_has_open_renewal (const redis_key_t *key)
+{
+    for (const redis_command_t *one = key->commands; one < key->commands + key->count; one++)
+        if (one->outcome == REDIS_UNSURE && s_is_renewal (one))
+            return true;
+    return false;
+}
+
 void one_redis_watch (sim_t *sim, const node_t *node, const message_t *message)
 {
     if (sim->redis == NULL)
@@ -436,6 +444,9 @@ void one_redis_watch (sim_t *sim, const node_t *node, const message_t *message)
         codec_decode (&changes_schema, message->mint.value, &changes, NULL) != 0)
         return;
     redis_key_t *its = &sim->redis->keys[key];
+    /* This is a late try of a renewal that has its reply. It may replace later expiry times. */
+    if (changes.edits.count == 0 && (its->uses & REDIS_EXPIRY) && !s_has_open_renewal (its))
+        one_redis_forfeit (its, sim->now_us);
     for (size_t i = 0; i < changes.edits.count; i++) {
         int64_t value = one_redis_number (changes.edits.items[i].value);
         for (unsigned number = 0; number < its->count; number++)
