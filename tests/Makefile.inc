@@ -120,6 +120,7 @@ include %D%/fuzz/Makefile.inc
 include %D%/install/Makefile.inc
 include %D%/lint/Makefile.inc
 include %D%/messages/Makefile.inc
+include %D%/model/Makefile.inc
 include %D%/releases/Makefile.inc
 include %D%/runner/Makefile.inc
 include %D%/sim/Makefile.inc
