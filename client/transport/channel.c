@@ -209,16 +209,17 @@ static const char *s_explain (int error)
 /*  Moves to the next address. After the last, starts over with a longer time-out. */
 static void s_next_address (channel_t *self, int error)
 {
-    assert (self->addresses > 0); /* An attempt begins only when the host has an address. */
+    size_t addresses = self->addresses;
+    assert (addresses > 0); /* An attempt begins only when the host has an address. */
     /* An address of a family that this machine lacks says less than the address before it. */
     bool unusable = error == EAFNOSUPPORT || error == EADDRNOTAVAIL || error == ENETUNREACH;
-    channel_close (self, unusable && self->next % self->addresses != 0 ? self->status.failure
-                                                                       : s_explain (error));
+    channel_close (self, unusable && self->next % addresses != 0 ? self->status.failure
+                                                                 : s_explain (error));
     bool is_vacant = error == ECONNREFUSED ||
-                     (self->addresses > 1 && (error == EAFNOSUPPORT || error == EADDRNOTAVAIL));
+                     (addresses > 1 && (error == EAFNOSUPPORT || error == EADDRNOTAVAIL));
     self->refusals = is_vacant ? self->refusals + 1 : 0;
-    self->status.is_refused = self->refusals >= self->addresses;
-    if (++self->next % self->addresses != 0) {
+    self->status.is_refused = self->refusals >= addresses;
+    if (++self->next % addresses != 0) {
         self->next_attempt_ms = 0;
         return;
     }
