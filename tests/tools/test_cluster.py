@@ -344,8 +344,10 @@ class Script(harness.Case):
             for line in "name = eu.shop\n", "data = /var/lib/cartwheel/%s\n" % name, "bootstrap = all-seeds ":
                 self.assertIn(line, text)
 
+        free = ["--set=listen/%s=%s" % pair for pair in zip(("client", "peer", "gossip", "monitor"), harness.free_endpoints(4))]
+
         def checks():
-            return [harness.run("--check", "--config", str(folder / (name + ".cfg")), "--set", "node/data=" + self.parent + "/data")
+            return [harness.run("--check", "--config", str(folder / (name + ".cfg")), "--set", "node/data=" + self.parent + "/data", *free)
                     for name in names]
         self.assertEqual(checks(), [(0, "", "")] * 4)
         secret.unlink()
