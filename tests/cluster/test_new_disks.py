@@ -74,6 +74,11 @@ class NewDisks(ClusterCase):
             self.logs(node, "If they are gone for good")
             self.assertEqual(ask(node, op="get", key=b"cart", timeout=200)["status"], "unavailable")
         cluster[2].launch()
+        # Two disks of three are gone, so the operator has to confirm the loss for the second one.
+        [waiting] = wait_for(lambda: [node for node in cluster.nodes[:2] if "this node waits: " in node.errors()], "one to wait", SECONDS)
+        waiting.stop()
+        waiting.arguments = ["--lose-data"]
+        waiting.launch()
         self.expect_whole(cluster)
 
     def test_a_seed_is_gone_for_good(self):
