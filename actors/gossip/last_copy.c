@@ -162,9 +162,9 @@ bool last_copy_waits (const gossip_t *self, char *why)
     snprintf (why, LIMIT_SENTENCE_BYTES,
               "%s may have had the last copy of some writes in %u partition%s, and this folder "
               "lacks them. First mount its data volume, if that is missing, and start the members "
-              "that are down. %sIf the data is gone, start this node once with --lose-data, or "
-              "run `cartwheel remove %s --lose-data`. That loses only the writes that the other "
-              "nodes have missed",
+              "that are down. %sIf that data will never return, start this node once with "
+              "--lose-data, or run `cartwheel remove %s --lose-data`. That loses only the writes "
+              "that the other nodes have missed",
               name, bootstrap->last_copies, bootstrap->last_copies == 1 ? "" : "s",
               bootstrap->guard.data_aside
                   ? "If they wait too, save the keys of each aside-* folder with `cartwheeld "
