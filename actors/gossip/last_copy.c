@@ -164,7 +164,7 @@ bool last_copy_waits (const gossip_t *self, char *why)
               "lacks them. First mount its data volume, if that is missing, and start the members "
               "that are down. %sIf that data will never return, start this node once with "
               "--lose-data, or run `cartwheel remove %s --lose-data`. That loses only the writes "
-              "that the other nodes have missed",
+              "that the other nodes have missed, but all keys of a partition without another copy",
               name, bootstrap->last_copies, bootstrap->last_copies == 1 ? "" : "s",
               bootstrap->guard.data_aside
                   ? "If they wait too, save the keys of each aside-* folder with `cartwheeld "

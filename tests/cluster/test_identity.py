@@ -105,6 +105,7 @@ class Identity(ClusterCase):
         empty = self.other("node2", 1, cluster[0], at=cluster[1])
         empty.launch()
         self.says(empty, WAITS, TAKES)
+        self.assertIn("all keys of a partition without another copy", empty.errors())
         self.assertNotIn("not_found", self.statuses(cluster))
         empty.stop()
         cluster[1].launch()
