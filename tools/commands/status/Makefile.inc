@@ -28,4 +28,5 @@ libtools_a_SOURCES += \
 	%D%/shard_note.c %D%/shard_note.h \
 	%D%/shortage.h \
 	%D%/stream.c %D%/stream.h \
-	%D%/stream_set.c %D%/stream_set.h
+	%D%/stream_set.c %D%/stream_set.h \
+	%D%/warnings.c %D%/warnings.h

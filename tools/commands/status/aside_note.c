@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "tools/common/print.h"
+#include "warnings.h"
 
 static void s_note_node (json_t *warnings, const json_t *reply)
 {
@@ -22,21 +23,11 @@ static void s_note_node (json_t *warnings, const json_t *reply)
 
 void aside_note_add (json_t *view, const json_t *replies)
 {
-    json_t *warnings = json_array (), *all = (json_t *) replies;
-    s_note_node (warnings, view);
-    for (void *at = json_object_iter (all); at; at = json_object_iter_next (all, at)) {
-        const json_t *reply = json_object_iter_value (at);
-        if (!json_equal (json_object_get (reply, "node"), json_object_get (view, "node")))
-            s_note_node (warnings, reply);
-    }
-    if (json_array_size (warnings) > 0)
-        json_object_set (view, "aside_warnings", warnings);
-    json_decref (warnings);
+    json_t *warnings = warnings_collect (view, replies, s_note_node);
+    warnings_attach (view, "aside_warnings", &warnings);
 }
 
 void aside_note_print (FILE *out, const json_t *view)
 {
-    const json_t *warnings = json_object_get (view, "aside_warnings");
-    for (size_t i = 0; i < json_array_size (warnings); i++)
-        fprintf (out, "warning: %s\n", json_string_value (json_array_get (warnings, i)));
+    warnings_print (out, view, "aside_warnings");
 }

@@ -5,6 +5,7 @@
 
 #include "client/node_list.h"
 #include "gateway_note.h"
+#include "warnings.h"
 
 static const char *s_text (const json_t *map, const char *name)
 {
@@ -55,23 +56,15 @@ static void s_note_node (json_t *warnings, const json_t *reply)
 
 void restart_note_add (json_t *document, const json_t *view, const json_t *replies)
 {
-    json_t *warnings = json_array (), *services = gateway_note_merge_services (view, replies);
-    json_t *all = (json_t *) replies;
-    s_note_node (warnings, view);
-    for (void *at = json_object_iter (all); at; at = json_object_iter_next (all, at))
-        if (strcmp (s_text (json_object_iter_value (at), "node"), s_text (view, "node")) != 0)
-            s_note_node (warnings, json_object_iter_value (at));
+    json_t *warnings = warnings_collect (view, replies, s_note_node);
+    json_t *services = gateway_note_merge_services (view, replies);
     for (size_t i = 0; i < json_array_size (services); i++)
         s_note_service (warnings, view, json_array_get (services, i));
-    if (json_array_size (warnings) > 0)
-        json_object_set (document, "restart_warnings", warnings);
     json_decref (services);
-    json_decref (warnings);
+    warnings_attach (document, "restart_warnings", &warnings);
 }
 
 void restart_note_print (FILE *out, const json_t *document)
 {
-    const json_t *warnings = json_object_get (document, "restart_warnings");
-    for (size_t i = 0; i < json_array_size (warnings); i++)
-        fprintf (out, "warning: %s\n", json_string_value (json_array_get (warnings, i)));
+    warnings_print (out, document, "restart_warnings");
 }
