@@ -16,6 +16,8 @@
     "of a state with this value is less than half as long as the state, even if it has the " \
     "next value, the next revision and the next ballot"
 
+typedef bool (holds_fn) (const message_t *message);
+
 /*  Pauses hints and comparisons. The scene resumes them at its end. */
 static void s_stop_repair (sim_t *sim)
 {
@@ -272,9 +274,84 @@ bool ballot_scenes_spent (scenario_t *plan)
     return true;
 }
 
+static bool s_is_beyond_slot_0 (const message_t *message)
+{
+    return scene_is_state (message) && message->replicate.slot != 0;
+}
+
+static bool s_is_for_slot_1 (const message_t *message)
+{
+    return scene_is_state (message) && message->replicate.slot == 1;
+}
+
+static bool s_is_for_slot_2 (const message_t *message)
+{
+    return scene_is_state (message) && message->replicate.slot == 2;
+}
+
+static bool s_is_proposal_before_slot_2 (const message_t *message)
+{
+    return scene_is_proposal (message) && message->replicate.slot != 2;
+}
+
+static bool s_is_for_slot_2_or_proposal_beyond_slot_0 (const message_t *message)
+{
+    return s_is_for_slot_2 (message) || s_is_proposal_beyond_slot_0 (message);
+}
+
+/*  Sends a put, and waits until the messages that `holds` lets pass have arrived. */
+static const scene_call_t *s_begin_put (sim_t *sim, node_t *node, holds_fn *holds, request_t put)
+{
+    node->holds = holds;
+    const scene_call_t *call = scene_send (sim, node, OP_PUT, scene_patient (put));
+    scene_pass (sim, 1);
+    return call;
+}
+
+static void s_play_loser (sim_t *sim)
+{
+    node_t *loser = scene_fallback (sim, 0), *late = scene_fallback (sim, 1);
+    node_t *winner = scene_fallback (sim, 2), *refused = scene_fallback (sim, 3);
+    node_t *behind = scene_owner (sim, 2);
+    s_stop_repair (sim);
+    const get_reply_t *seen =
+        scene_ask (sim, loser, OP_PUT, scene_value_if ("old", scene_decide (sim, loser)));
+    scene_pass (sim, 1);
+    const scene_call_t *lost =
+        s_begin_put (sim, loser, s_is_proposal_before_slot_2, scene_value_if ("lost", seen));
+    const scene_call_t *waiting =
+        s_begin_put (sim, late, s_is_beyond_slot_0, scene_value_if ("late", seen));
+    const scene_call_t *won =
+        s_begin_put (sim, winner, s_is_for_slot_2, scene_value_if ("won", seen));
+    scene_reach (sim, won->status == STATUS_OK, "two owners have chosen a write");
+    /* A write-back has no ballots if its look has met an open proposal. */
+    const scene_call_t *open = s_begin_put (sim, winner, s_is_for_slot_2_or_proposal_beyond_slot_0,
+                                            scene_value_if ("open", &won->reply));
+    const scene_call_t *resent =
+        s_begin_put (sim, refused, s_is_for_slot_1, scene_again (scene_value_if ("refused", seen)));
+    scene_reach (sim,
+                 resent->status == STATUS_CHANGED && waiting->status == STATUS_NO_NODE &&
+                     s_has_proposal (sim, behind),
+                 "the third owner keeps the loser as its proposal after a write-back");
+    late->holds = s_is_for_slot_1;
+    scene_reach (sim, scene_wait (sim, waiting)->status == STATUS_CHANGED,
+                 "the late write has its majority");
+    loser->holds = late->holds = winner->holds = refused->holds = NULL;
+    scene_wait (sim, lost);
+    scene_wait (sim, open);
+    if (scene_shows (scene_get (sim, behind), "lost"))
+        sim_fail (sim, "linearizable", "two writes on one tag have become data");
+    scene_all_work (sim, "all", true);
+}
+
+bool ballot_scenes_loser (scenario_t *plan)
+{
+    scene_plan (plan, 7, 3, s_play_loser);
+    return true;
+}
+
 /* ---- commits ---- */
 
-typedef bool (holds_fn) (const message_t *message);
 typedef enum { ASKS_GET, ASKS_WRITE, ASKS_QUEUED_WRITE, ASKS_COUNT } asks_t;
 
 static bool s_is_commit_beyond_slot_0 (const message_t *message)

@@ -31,6 +31,11 @@ bool ballot_scenes_saved (scenario_t *plan);
  *  A decided get that meets both proposals must show the second. */
 bool ballot_scenes_spent (scenario_t *plan);
 
+/*  An owner has a proposal that has lost, and gets the winner as a write-back without ballots. It
+ *  then answers the late promise of an old ballot. The loser must not become data
+ *  (`linearizable`). The formal model has found this history. */
+bool ballot_scenes_loser (scenario_t *plan);
+
 /*  A delete leaves the context as it is, because the value has a witness. A tag from before it must
  *  fail (`condition`). */
 bool ballot_scenes_same_context (scenario_t *plan);

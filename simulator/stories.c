@@ -509,6 +509,7 @@ static const story_t s_stories[] = {
     {"ballot-patch", 0, ballot_scenes_patch},
     {"ballot-saved", 0, ballot_scenes_saved},
     {"ballot-spent", 0, ballot_scenes_spent},
+    {"ballot-loser", 0, ballot_scenes_loser},
     {"ballot-no-commit", 0, ballot_scenes_no_commit},
     {"ballot-one-commit", 0, ballot_scenes_one_commit},
     {"ballot-lost-commit", 0, ballot_scenes_lost_commit},

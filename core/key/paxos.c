@@ -68,7 +68,8 @@ void paxos_base (const object_t *seen, object_t *base)
 {
     object_t data = paxos_committed (seen), proposal;
     object_decode (seen->proposal, &proposal); /* A malformed proposal decodes as empty. */
-    object_merge (&data, &proposal, base);
+    bool is_outdated = bytes_compare (proposal.revisions, seen->revisions) <= 0;
+    object_merge (&data, is_outdated ? &(object_t){0} : &proposal, base);
     object_clear (&proposal);
 }
 

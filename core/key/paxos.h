@@ -23,7 +23,9 @@ revision_tag_t paxos_decode_tag (bytes_t bytes);
  *  that is the base. It is a view as of ballot_strip. */
 object_t paxos_committed (const object_t *state);
 
-/*  Makes the *base* of a state: its data merged with its open proposal, without ballots. The result
+/*  Makes the *base* of a state: its data merged with its open proposal, without ballots. A proposal
+ *  that has no newer revision than the data is left out, because it is either part of the data or
+ *  has lost. So a base without a new revision is only data, as paxos_confirm demands. The result
  *  borrows from `seen`, and the caller clears it. */
 void paxos_base (const object_t *seen, object_t *base);
 

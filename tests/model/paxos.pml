@@ -20,7 +20,6 @@ hidden byte busy;              /* Likewise, and each commit of node 0 saves a pr
 hidden byte clocks;            /* A clock may also be ahead of all ballots. */
 hidden byte brief;             /* A first try takes no look, and times out after a defeat. */
 hidden byte others;            /* Further requests write data back without ballots. */
-hidden byte mended;            /* paxos_confirm gets the data alone; see README.md. */
 
 #include "owner.pml"
 
@@ -183,8 +182,9 @@ inline end_reading_vote () {
     merge (seen, memory.promise, memory.accepted, memory.open, memory.data);
     base = (mistake == IGNORES_PROPOSAL -> 0 : PROPOSAL (seen));
     stored = self.phase == PREPARE && seen.promise == OWN_BALLOT; /* The promise is granted. */
-    /* paxos_base keeps the versions of both, and the list with the higher revision. */
-    mixes = base != 0 && (rounds[seen.accepted].mixed || !AGREE (base, seen.data));
+    /* paxos_base keeps the versions of both, if the proposal has the newer revision. */
+    mixes = base != 0 && (rounds[seen.accepted].mixed || !AGREE (base, seen.data)) &&
+            (REVISION (base) > REVISION (seen.data) || mistake == LOSER_BECOMES_DATA);
     base = (REVISION (base) > REVISION (seen.data) -> base : seen.data);
     judge (base);
     settled = false;
@@ -196,7 +196,7 @@ inline end_reading_vote () {
     :: settled
     :: !settled && stored ->
         judge (base);
-        rounds[ROUND].mixed = mixes && !(mended && verdict != APPLY && base == seen.data);
+        rounds[ROUND].mixed = mixes;
         if
         :: verdict == APPLY && IS_UNUSED (OWN_BALLOT) -> mint (base); enter (DRY_MINT)
         :: verdict == APPLY && !IS_UNUSED (OWN_BALLOT) -> mint (base); propose ()
@@ -535,7 +535,6 @@ init
             clocks = strstr (words, "clocks") != NULL;
             brief = strstr (words, "brief") != NULL;
             others = strstr (words, "others") != NULL;
-            mended = strstr (words, "mended") != NULL;
             mistake = atoi (getenv ("MODEL_MISTAKE"));
             property = atoi (getenv ("MODEL_PROPERTY"));
         };

@@ -90,6 +90,7 @@ inline merge (into, a_promise, a_round, is_open, a_value) {
 #define OK_AFTER_ONE 17
 #define BALLOT_USED_TWICE 18
 #define SAVED_PROMISE_IGNORED 19
+#define LOSER_BECOMES_DATA 20
 hidden byte mistake; /* 0: All rules hold. */
 
 /* ---- the properties ---- */

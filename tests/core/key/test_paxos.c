@@ -119,10 +119,41 @@ Test (paxos, plain_changes_keep_the_ballots)
     }
 }
 
+/*  Returns a state with one value of this actor, and with this revision. */
+static bytes_t s_revised (uint64_t actor, const char *value, uint64_t revision)
+{
+    bytes_t plain = drive_state (&actor, 1, bytes_text (value));
+    object_t object;
+    cr_assert_eq (object_decode (plain, &object), 0);
+    paxos_revise (&object, 5, 1000, revision, actor);
+    bytes_t state = object_encode (&object);
+    object_clear (&object);
+    bytes_clear (&plain);
+    return state;
+}
+
+Test (paxos, a_base_has_a_proposal_only_if_that_is_newer_than_the_data)
+{
+    bytes_t won = s_revised (1, "won", 20);
+    for (uint64_t revision = 10; revision <= 30; revision += 20) {
+        bytes_t proposal = s_revised (2, "proposed", revision);
+        object_t seen, base;
+        cr_assert_eq (object_decode (won, &seen), 0);
+        seen.proposal = bytes_lend (proposal);
+        paxos_base (&seen, &base);
+        cr_assert_eq (base.siblings.count, revision > 20 ? 2 : 1);
+        cr_assert_eq (revisions_last (base.revisions), revision > 20 ? revision : 20);
+        object_clear (&base);
+        object_clear (&seen);
+        bytes_clear (&proposal);
+    }
+    bytes_clear (&won);
+}
+
 Test (paxos, an_open_proposal_brings_no_replaced_value_back)
 {
     dot_t replaced = {1, 1};
-    bytes_t old = drive_state (&replaced.actor, 1, bytes_text ("old"));
+    bytes_t old = s_revised (replaced.actor, "old", 10);
     bytes_t new = drive_state (&(uint64_t){2}, 1, bytes_text ("new"));
     object_t seen, base;
     cr_assert_eq (object_decode (new, &seen), 0);
