@@ -158,8 +158,9 @@ void burst_check_recovery (sim_t *sim, const char *what, burst_load_fn *load, ui
 {
     uint64_t until_us = sim->now_us + RECOVERY_MAX_S * SECOND_US;
     uint32_t failed = load (sim, size);
-    sim_measure (sim, "recovery-time", failed == 0, "5 s after the burst, %u %s fail", failed,
-                 what);
+    /* The checker `recovers` is the floor of this measure. */
+    sim_measure (sim, "recovery-time", failed == 0 ? GRADE_MET : GRADE_MISSED,
+                 "5 s after the burst, %u %s fail", failed, what);
     while (failed > 0 && !sim->failed && sim->now_us < until_us)
         failed = load (sim, size);
     if (failed > 0)
@@ -213,7 +214,7 @@ static void s_play_burst (sim_t *sim, uint64_t capacity)
     uint64_t percent = 100 * (uint64_t) self->statuses[STATUS_OK] / 4 / capacity;
     trace_say (&sim->trace, sim->now_us, "burst: %u times %u a second; %u %% are completed",
                (unsigned) times, (unsigned) capacity, (unsigned) percent);
-    sim_measure (sim, "goodput", percent >= GOODPUT_PERCENT,
+    sim_measure (sim, "goodput", checker_class_grade_rate (percent, GOODPUT_PERCENT),
                  "under %u times its capacity, the cluster completes %u %% of it", (unsigned) times,
                  (unsigned) percent);
     uint64_t ended_us = sim->now_us;
@@ -227,7 +228,9 @@ static void s_expect_no_refusal (sim_t *sim, const char *when)
 {
     s_await_replies (sim);
     uint32_t refused = sim->burst->statuses[STATUS_OVERLOADED];
-    sim_measure (sim, "no-overload", refused == 0, "%u requests are refused %s", refused, when);
+    sim_measure (sim, "no-overload",
+                 checker_class_grade_cost (refused, 0, sim->burst->statuses[STATUS_OK]),
+                 "%u requests are refused %s", refused, when);
 }
 
 /*  A node with fewer shards than the others falls behind in a burst, and then gets their hints. Its
@@ -283,9 +286,18 @@ static void s_play_stall (sim_t *sim)
         node->actors[ROLE_REPLICA].stalled_until_us = sim->now_us + 2 * SECOND_US;
     for (size_t i = 1; cut && i < sim->plan.nodes_count; i++)
         sim->nodes[i].deaf_to = node;
+    uint32_t answered = self->answered;
     s_send_conditional (sim);
     sim_pass (sim, sim->now_us + SENT_ON_US, false);
-    sim_measure (sim, "sent-on", self->statuses[STATUS_UNAVAILABLE] == 1,
+    bool sent_on = self->statuses[STATUS_UNAVAILABLE] + self->statuses[STATUS_OK] == 1;
+    if (self->answered == answered)
+        sim_pass (sim, sim->now_us + SENT_ON_US, false);
+    if (cut && self->statuses[STATUS_OK] + self->statuses[STATUS_CHANGED] > 0)
+        sim_fail (sim, "decides-alone", "node1 decides a conditional write, and no peer hears it");
+    sim_measure (sim, "sent-on",
+                 sent_on                     ? GRADE_MET
+                 : self->answered > answered ? GRADE_MISSED
+                                             : GRADE_BELOW_FLOOR,
                  "node1 keeps a conditional write, although %s",
                  cut ? "no peer hears it" : "its replica is silent");
     for (size_t i = 1; i < sim->plan.nodes_count; i++)

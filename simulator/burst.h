@@ -11,7 +11,7 @@
  *  - `recovery-time`: that takes at most 5 s.
  *  - `no-overload`: nothing is refused beside one slow node, or while all flushes pause.
  *  - `sent-on`: a node with a silent replica, or without its peers, ends a conditional write
- *    within 0.8 s.
+ *    within 0.8 s. By `decides-alone`, one without its peers answers neither `ok` nor `changed`.
  */
 #ifndef CARTWHEEL_SIM_BURST_H
 #define CARTWHEEL_SIM_BURST_H

@@ -133,7 +133,7 @@ static void s_take_get (sim_t *sim, visitor_t *client)
     if (waited_ms < sim->plan.settings.timeout_ms)
         sim_fail (sim, sim->busy_key->checker, "a decided get is %s after %" PRIu64 " ms",
                   status_name (call->status), waited_ms);
-    sim_measure (sim, "shares-the-key", false, "a decided get misses its time-out");
+    sim_measure (sim, "shares-the-key", GRADE_MISSED, "a decided get misses its time-out");
     s_release (sim, client);
 }
 
@@ -233,8 +233,10 @@ static void s_play_readers (sim_t *sim)
         uint64_t beside_ms =
             native ? s_sell (sim, 0, SALE_S * SECOND_US / NATIVE_COUNT) : s_sell (sim, 12500, 0);
         uint64_t readers_ms = s_mean_ms (&self->replies[READER]);
-        sim_measure (sim, "shares-the-key", MAX (beside_ms, readers_ms) <= 2 * alone_ms, WAITS,
-                     alone_ms, beside_ms, readers_ms);
+        sim_measure (
+            sim, "shares-the-key",
+            checker_class_grade_cost (MAX (beside_ms, readers_ms), 2 * alone_ms, 6 * alone_ms),
+            WAITS, alone_ms, beside_ms, readers_ms);
     }
     s_end (sim);
 }
@@ -292,8 +294,10 @@ static void s_play_ranking (sim_t *sim)
     sim->plan.flush_us = 20000;
     uint64_t alone_ms = s_rank (sim, 0), beside_ms = s_rank (sim, 4);
     uint64_t readers_ms = s_mean_ms (&self->replies[READER]);
-    sim_measure (sim, "shares-the-key", beside_ms <= 3 * alone_ms && 2 * readers_ms <= beside_ms,
-                 WAITS, alone_ms, beside_ms, readers_ms);
+    grade_t writers = checker_class_grade_cost (beside_ms, 3 * alone_ms, 9 * alone_ms);
+    grade_t readers = checker_class_grade_cost (2 * readers_ms, beside_ms, 3 * beside_ms);
+    sim_measure (sim, "shares-the-key", MAX (writers, readers), WAITS, alone_ms, beside_ms,
+                 readers_ms);
     s_end (sim);
 }
 

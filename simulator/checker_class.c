@@ -21,6 +21,17 @@ static const measure_t s_measures[] = {
 
 static_assert (sizeof s_measures / sizeof *s_measures <= MEASURES_MAX_COUNT, "too many measures");
 
+grade_t checker_class_grade_rate (uint64_t rate, uint64_t min)
+{
+    return rate >= min ? GRADE_MET : 2 * rate >= min ? GRADE_MISSED : GRADE_BELOW_FLOOR;
+}
+
+grade_t checker_class_grade_cost (uint64_t cost, uint64_t max, uint64_t floor_max)
+{
+    assert (max <= floor_max);
+    return cost <= max ? GRADE_MET : cost <= floor_max ? GRADE_MISSED : GRADE_BELOW_FLOOR;
+}
+
 const char *checker_class_name (const char *checker)
 {
     for (size_t i = 0; i < sizeof s_liveness / sizeof *s_liveness; i++)

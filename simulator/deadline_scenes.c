@@ -16,6 +16,7 @@
 #define LEAVE_US 1000000u
 #define LARGE_BYTES 40000u
 #define LATE_PERCENT 2u /* A gateway tries a sick node every 20 s, for up to four late calls. */
+#define LATE_FLOOR_PERCENT 10u
 
 /*  Each has a verb, the bytes of its value, a last word, and the most flushes that it waits for. */
 static const struct {
@@ -57,7 +58,7 @@ static uint64_t s_call (sim_t *sim, size_t kind, uint64_t flush_us, uint64_t lim
     else if (reply->data[0] == '-' && took_us <= limit_us)
         sim_fail (sim, "available", "%s of %zu bytes gets %.*s", s_calls[kind].verb, bytes,
                   (int) reply->size, (const char *) reply->data);
-    sim_measure (sim, "in-time", took_us <= limit_us,
+    sim_measure (sim, "in-time", checker_class_grade_cost (took_us, limit_us, limit_us + LEAVE_US),
                  "%s of %zu bytes needs %u ms at most, but after %u ms it has: %.*s",
                  s_calls[kind].verb, bytes, (unsigned) (limit_us / 1000),
                  (unsigned) (took_us / 1000), (int) reply->size,
@@ -145,7 +146,9 @@ static void s_play_sick (sim_t *sim)
     sick_node_set (sim, &sim->nodes[sick], sick_node_draw (&sim->rng_faults));
     s_load (sim, 10, TIMEOUT_US);
     load_t load = s_load (sim, 45, TIMEOUT_US);
-    sim_measure (sim, "leaves-slow", 100 * load.late <= LATE_PERCENT * load.calls,
+    sim_measure (sim, "leaves-slow",
+                 checker_class_grade_cost (100 * load.late, LATE_PERCENT * load.calls,
+                                           LATE_FLOOR_PERCENT * load.calls),
                  "node%zu is sick, and %u of %u calls are late", sick + 1, load.late, load.calls);
     sick_node_set (sim, &sim->nodes[sick], (sickness_t){0});
     s_load (sim, 30, TIMEOUT_US);

@@ -25,15 +25,15 @@ void sim_fail (sim_t *self, const char *checker, const char *format, ...)
     trace_say (&self->trace, self->now_us, "CHECKER %s: %s", self->checker, self->what);
 }
 
-void sim_measure (sim_t *self, const char *checker, bool met, const char *format, ...)
+void sim_measure (sim_t *self, const char *checker, grade_t grade, const char *format, ...)
 {
     int index = checker_class_measure_index (checker);
     assert (index >= 0);
     measured_t *measured = &self->measures[index];
-    if (measured->missed || !s_is_heard (self, checker))
+    if (!s_is_heard (self, checker))
         return;
     measured->taken = true;
-    if (met)
+    if (grade <= measured->grade)
         return;
     va_list arguments;
     va_start (arguments, format);
@@ -43,7 +43,7 @@ void sim_measure (sim_t *self, const char *checker, bool met, const char *format
         sim_fail (self, checker, "%s", measured->what);
         return;
     }
-    measured->missed = true;
+    measured->grade = grade;
     trace_say (&self->trace, self->now_us, "MEASURE %s: %s", checker, measured->what);
 }
 

@@ -193,9 +193,11 @@ static void s_play_burst (sim_t *sim, uint32_t capacity)
               self->greed->name, self->http ? "HTTP" : "Redis", self->shop_served, self->shop_ended,
               percent, capacity);
     trace_say (&sim->trace, sim->now_us, "burst: %s", text);
-    sim_measure (sim, s_reads_pages (self) ? "small-pass" : "fair-share",
-                 100 * self->shop_served >= SERVED_PERCENT * self->shop_ended, "%s", text);
-    sim_measure (sim, "goodput", percent >= GOODPUT_PERCENT, "%s", text);
+    sim_measure (
+        sim, s_reads_pages (self) ? "small-pass" : "fair-share",
+        checker_class_grade_rate (100 * self->shop_served, SERVED_PERCENT * self->shop_ended), "%s",
+        text);
+    sim_measure (sim, "goodput", checker_class_grade_rate (percent, GOODPUT_PERCENT), "%s", text);
 }
 
 void neighbours_play (sim_t *sim)

@@ -132,8 +132,8 @@ static uint32_t s_play_pool (sim_t *sim)
     s_grow (sim, size, SECOND_US / 200);
     size = self->workers;
     s_watch (sim, 2 * SECOND_US);
-    sim_measure (sim, "no-overload", self->failed == 0, "%u commands of %u workers fail",
-                 self->failed, size);
+    sim_measure (sim, "no-overload", checker_class_grade_cost (self->failed, 0, self->served),
+                 "%u commands of %u workers fail", self->failed, size);
     s_grow (sim, 5 * size, 10);
     s_watch (sim, 2 * SECOND_US);
     if (self->failed == 0)

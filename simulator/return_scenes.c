@@ -9,6 +9,7 @@
 #include "network.h"
 #include "scene.h"
 #include "sim_node.h"
+#include "simulator/checkers/remote_links.h"
 
 #define NOTICED_S 12u /* Nodes and gateways have noticed a failure, or its end, after this time. */
 #define AWAY_US 40000000u /* The writes without the owners take less. */
@@ -217,7 +218,7 @@ static void s_check_local (sim_t *sim, const node_t *east, const node_t *west)
     scene_reach (sim, scene_has_hint (east), "an outbox waits after a cut");
     uint64_t began_us = sim->now_us;
     scene_ask (sim, west, OP_GET, (request_t){0});
-    sim_measure (sim, "local", sim->now_us - began_us < 2 * (uint64_t) sim->plan.remote_delay_us,
+    sim_measure (sim, "local", remote_links_grade (sim, sim->now_us - began_us),
                  "a get waits for the link after a cut");
     s_hold_repair (sim, false);
 }

@@ -240,7 +240,7 @@ static uint32_t s_play_burst (sim_t *sim, uint32_t capacity)
     trace_say (&sim->trace, sim->now_us, "burst: %u %% of %u a second are completed, in %u ms each",
                (unsigned) percent, capacity,
                (unsigned) (self->waited_us / 1000 / (self->served + 1)));
-    sim_measure (sim, "goodput", percent >= GOODPUT_PERCENT,
+    sim_measure (sim, "goodput", checker_class_grade_rate (percent, GOODPUT_PERCENT),
                  "under %u times its capacity, the cluster completes %u %% of it", TIMES,
                  (unsigned) percent);
     return (uint32_t) (SECOND_US * self->served / HALF_US);

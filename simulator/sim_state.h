@@ -413,8 +413,8 @@ typedef struct {
 /*  What a run has shown of a measure. */
 typedef struct {
     bool taken;
-    bool missed;
-    char what[256]; /* of the first miss */
+    grade_t grade;  /* the worst one */
+    char what[256]; /* of the first miss with that grade */
 } measured_t;
 
 /*  Callbacks of the event loop, the nodes and the clients. The files that handle them call these
@@ -518,7 +518,7 @@ void sim_fail (sim_t *self, const char *checker, const char *format, ...)
 
 /*  Takes a measure (checker_class.h). The sentence describes a miss. The run goes on, unless `only`
  *  names this measure, so that no other checker is left. */
-void sim_measure (sim_t *self, const char *checker, bool met, const char *format, ...)
+void sim_measure (sim_t *self, const char *checker, grade_t grade, const char *format, ...)
     __attribute__ ((format (printf, 4, 5)));
 
 /*  Lets virtual time pass up to `until_us`. With `answer` it stops at the reply to settle.h. */

@@ -232,7 +232,7 @@ static void s_play_burst (sim_t *sim, uint32_t capacity)
     uint64_t percent = 100 * SECOND_US * self->pages / (BURST_US - SETTLED_US) / capacity;
     trace_say (&sim->trace, sim->now_us, "burst: 3 times %u pages a second; %u %% succeed",
                capacity, (unsigned) percent);
-    sim_measure (sim, "goodput", percent >= GOODPUT_PERCENT,
+    sim_measure (sim, "goodput", checker_class_grade_rate (percent, GOODPUT_PERCENT),
                  "under 3 times the capacity, pages succeed at %u %% of it", (unsigned) percent);
     while (sim->now_us < began_us + BURST_US + CLIENT_TIMEOUT_US && !sim->failed) {
         sim_pass (sim, sim->now_us + TICK_US, false);

@@ -21,9 +21,10 @@ void backlogs_check (sim_t *sim)
         hints += replica != NULL ? replica->hints.count : 0;
     }
     uint64_t missed = needed * BACKLOGS_AWAY_US / BACKLOGS_LOAD_US;
-    sim_measure (sim, "catches-up", hints <= needed * RECENT_US / BACKLOGS_LOAD_US,
+    uint64_t recent = needed * RECENT_US / BACKLOGS_LOAD_US, max = needed + missed / 2;
+    sim_measure (sim, "catches-up", checker_class_grade_cost (hints, recent, missed),
                  "%u hints are left of %u writes", (unsigned) hints, sim->regions.writes);
-    sim_measure (sim, "crosses-once", sim->regions.states <= needed + missed / 2,
+    sim_measure (sim, "crosses-once", checker_class_grade_cost (sim->regions.states, max, 2 * max),
                  "%u states crossed the links; %u were needed, and %u missed", sim->regions.states,
                  (unsigned) needed, (unsigned) missed);
 }

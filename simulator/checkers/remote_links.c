@@ -6,7 +6,8 @@
 #include "membership.h"
 #include "simulator/names.h"
 
-#define CLEARED_US 100000000u /* from CLEAR to REMOVE, with repeats and a paused thread */
+#define CLEARED_US 100000000u   /* from CLEAR to REMOVE, with repeats and a paused thread */
+#define LOCAL_FLOOR_US 1000000u /* beside a round trip */
 
 static void s_check_purge (sim_t *sim, const node_t *self, const node_t *to, const purge_t *purge)
 {
@@ -51,6 +52,12 @@ void remote_links_sent (sim_t *sim, const node_t *self, const node_t *to, const 
                   self->index + 1, message->branches.id.partition, to->index + 1);
 }
 
+grade_t remote_links_grade (const sim_t *sim, uint64_t took_us)
+{
+    uint64_t trip_us = 2ull * sim->plan.remote_delay_us;
+    return checker_class_grade_cost (took_us, trip_us - 1, trip_us + LOCAL_FLOOR_US);
+}
+
 void remote_links_answered (sim_t *sim, uint32_t index, status_t status)
 {
     const call_t *attempt = &sim->history.attempts[index];
@@ -70,7 +77,7 @@ void remote_links_answered (sim_t *sim, uint32_t index, status_t status)
     if (status != STATUS_OK && status != STATUS_NOT_FOUND && status != STATUS_TOO_MANY_SIBLINGS)
         sim_fail (sim, "available", "attempt %u, a local %s, was answered %s", index + 1,
                   op_name (attempt->op), status_name (status));
-    sim_measure (sim, "local", took_us < 2ull * sim->plan.remote_delay_us || measures,
+    sim_measure (sim, "local", measures ? GRADE_MET : remote_links_grade (sim, took_us),
                  "attempt %u, a local %s, took %.3f s", index + 1, op_name (attempt->op),
                  (double) took_us / 1e6);
 }
@@ -78,9 +85,9 @@ void remote_links_answered (sim_t *sim, uint32_t index, status_t status)
 void remote_links_check (sim_t *sim)
 {
     uint32_t min = sim->regions.writes * (sim->plan.regions_count - 1u);
+    uint32_t max = 13 * min / 10 + sim->regions.patches_without_base;
     if (sim->plan.plot == PLOT_CUTS && scenario_calm (&sim->plan))
         sim_measure (
-            sim, "crosses-once",
-            10 * sim->regions.crossings <= 13 * min + 10 * sim->regions.patches_without_base,
+            sim, "crosses-once", checker_class_grade_cost (sim->regions.crossings, max, 2 * max),
             "%u states crossed the links, and %u were needed", sim->regions.crossings, min);
 }

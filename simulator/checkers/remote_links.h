@@ -18,4 +18,7 @@ void remote_links_answered (sim_t *sim, uint32_t attempt, status_t status);
 /*  At the end of a run. */
 void remote_links_check (sim_t *sim);
 
+/*  Grades the time of a local request for the measure `local`. */
+grade_t remote_links_grade (const sim_t *sim, uint64_t took_us);
+
 #endif

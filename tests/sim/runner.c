@@ -151,15 +151,15 @@ static void s_run_again (run_t run, sim_t *first, const options_t *options, tota
     sim_destroy (&second);
 }
 
-/*  Prints a finding. Returns true if it fails the run. */
+/*  Prints a finding. Returns true if it fails the run, which a `tolerable` one does not. */
 static bool s_report (run_t run, const sim_t *sim, const options_t *options, const char *known,
-                      const char *checker, const char *what)
+                      const char *checker, const char *what, bool tolerable)
 {
     if (known != NULL && strcmp (known, checker) == 0) {
         printf ("KNOWN: %s %" PRIu64 " %s\n", run.story->name, run.seed, known);
         return false;
     }
-    bool fails = !options->search || checker_class_measure_index (checker) < 0;
+    bool fails = !tolerable;
     printf ("%s seed %" PRIu64 " checker %s: %s (%s)\n", fails ? "FAILED" : "MISSED", run.seed,
             checker, what, checker_class_name (checker));
     if (fails) {
@@ -174,16 +174,20 @@ static bool s_report (run_t run, const sim_t *sim, const options_t *options, con
 static bool s_judge (run_t run, const sim_t *sim, const options_t *options, totals_t *totals)
 {
     const char *known = s_known (run, options, totals);
-    bool fails = sim->failed && s_report (run, sim, options, known, sim->checker, sim->what);
+    bool fails = sim->failed && s_report (run, sim, options, known, sim->checker, sim->what, false);
     bool passes = !sim->failed;
     for (size_t i = 0; checker_class_measure_at (i); i++) {
         const measured_t *measured = &sim->measures[i];
         totals->taken[i] += measured->taken;
-        totals->missed[i] += measured->missed;
-        passes &= !measured->missed;
-        if (measured->missed)
-            fails |= s_report (run, sim, options, known, checker_class_measure_at (i)->name,
-                               measured->what);
+        if (measured->grade == GRADE_MET)
+            continue;
+        totals->missed[i]++;
+        passes = false;
+        char what[sizeof measured->what + 32];
+        snprintf (what, sizeof what, "%s%s", measured->what,
+                  measured->grade == GRADE_BELOW_FLOOR ? "; that is beyond its floor" : "");
+        fails |= s_report (run, sim, options, known, checker_class_measure_at (i)->name, what,
+                           options->search && measured->grade == GRADE_MISSED);
     }
     if (known == NULL || !passes)
         return fails;

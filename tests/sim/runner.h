@@ -17,7 +17,7 @@ typedef struct {
     uint64_t schedule; /* other delays and losses for the same scenario; 0: its own */
     uint64_t max_load; /* as in sim_t */
     uint32_t ops;
-    bool search; /* A missed measure fails no run (search.h). */
+    bool search; /* A missed measure fails a run only beyond its floor (search.h). */
     bool verbose;
     bool hashes;
     bool stop;

@@ -35,15 +35,44 @@ Test (checker_class, the_other_checkers_judge_a_run_that_has_missed_a_measure)
 {
     sim_t *sim = s_new ();
     const measured_t *goodput = &sim->measures[checker_class_measure_index ("goodput")];
-    sim_measure (sim, "goodput", true, "met");
-    cr_assert (goodput->taken && !goodput->missed);
-    sim_measure (sim, "goodput", false, "first");
-    sim_measure (sim, "goodput", false, "second");
+    sim_measure (sim, "goodput", GRADE_MET, "met");
+    cr_assert (goodput->taken && goodput->grade == GRADE_MET);
+    sim_measure (sim, "goodput", GRADE_MISSED, "first");
+    sim_measure (sim, "goodput", GRADE_MISSED, "second");
     sim_run (sim);
     cr_assert (!sim->failed && sim->score.checked > 0);
     sim_fail (sim, "lost-write", "gone");
-    cr_assert (sim->failed && goodput->missed);
+    cr_assert (sim->failed && goodput->grade == GRADE_MISSED);
     cr_assert_str_eq (goodput->what, "first");
+    sim_destroy (&sim);
+}
+
+Test (checker_class, a_rate_has_half_of_its_threshold_as_its_floor)
+{
+    cr_assert_eq (checker_class_grade_rate (70, 70), GRADE_MET);
+    cr_assert_eq (checker_class_grade_rate (69, 70), GRADE_MISSED);
+    cr_assert_eq (checker_class_grade_rate (35, 70), GRADE_MISSED);
+    cr_assert_eq (checker_class_grade_rate (34, 70), GRADE_BELOW_FLOOR);
+    cr_assert_eq (checker_class_grade_rate (0, 70), GRADE_BELOW_FLOOR);
+}
+
+Test (checker_class, a_cost_may_reach_its_threshold_and_its_floor)
+{
+    cr_assert_eq (checker_class_grade_cost (10, 10, 20), GRADE_MET);
+    cr_assert_eq (checker_class_grade_cost (11, 10, 20), GRADE_MISSED);
+    cr_assert_eq (checker_class_grade_cost (20, 10, 20), GRADE_MISSED);
+    cr_assert_eq (checker_class_grade_cost (21, 10, 20), GRADE_BELOW_FLOOR);
+}
+
+Test (checker_class, an_earlier_miss_hides_no_result_below_the_floor)
+{
+    sim_t *sim = s_new ();
+    const measured_t *goodput = &sim->measures[checker_class_measure_index ("goodput")];
+    sim_measure (sim, "goodput", GRADE_MISSED, "first");
+    sim_measure (sim, "goodput", GRADE_BELOW_FLOOR, "second");
+    sim_measure (sim, "goodput", GRADE_MISSED, "third");
+    cr_assert_eq (goodput->grade, GRADE_BELOW_FLOOR);
+    cr_assert_str_eq (goodput->what, "second");
     sim_destroy (&sim);
 }
 
