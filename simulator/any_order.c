@@ -10,6 +10,7 @@
 #include "scene.h"
 #include "sim_node.h"
 #include "simulator/checkers/membership.h"
+#include "simulator/checkers/one_machine.h"
 #include "simulator/checkers/voting.h"
 
 #define NODES_COUNT 3u /* at the end */
@@ -278,6 +279,15 @@ static void s_fit_regions (any_order_t *self)
             s_set_replicas (self, node, asked, membership_near (sim, node));
 }
 
+static void s_check_machines (sim_t *sim)
+{
+    const replication_t *wanted = &membership_first (sim)->view.replication;
+    for (node_t *node = sim->nodes; node < sim->nodes + sim->plan.nodes_count; node++)
+        one_machine_settle (sim, node, membership_near (sim, node),
+                            replication_in (wanted, membership_region (node)));
+    one_machine_check_replicas (sim);
+}
+
 static void s_await_end (any_order_t *self)
 {
     sim_t *sim = self->sim;
@@ -291,6 +301,8 @@ static void s_await_end (any_order_t *self)
     if (unfinished != NULL)
         sim_fail (sim, "change-ends", "%s has not ended after %u s, and no node is down",
                   unfinished, END_S);
+    else
+        s_check_machines (sim);
 }
 
 /*  Takes steps until so many nodes stay. */

@@ -69,6 +69,7 @@ typedef struct {
     uint64_t acked_us; /* when a node first answered `ok`; 0: never */
     locality_t scope;  /* of that attempt */
     uint8_t acked_w;   /* the quorum that this answer promised */
+    uint8_t acks;      /* the nodes that this answer counted */
     uint8_t filled;    /* the most slots of its partition with owners at once, since it was sent */
     uint32_t minter;   /* the node that was last asked to mint it, plus one; 0: none yet */
     uint64_t life;     /* of that node, when it was asked */
@@ -82,10 +83,12 @@ typedef struct {
     uint8_t unnoticed;
     uint64_t handed_us;    /* when read_quorum_watch last ended its exemption */
     uint64_t owned_us;     /* when it first reached an owner; only noted if n changes */
-    uint64_t hinted_us;    /* when its coordinator's own replica last took a hint of it */
-    unsigned unknown;      /* the slots, as bits, that had no owner for its coordinator */
-    int dropped[LIMIT_N];  /* by slot: copies that were refused or wait (checkers/deliveries.h) */
-    bool interrupted;      /* Its coordinator stopped or lost messages, or a disk lost its hint. */
+    uint32_t keepers;      /* the nodes, as bits, whose coordinators sent copies to themselves */
+    unsigned kept;         /* the slots, as bits, of those copies that are not flushed yet */
+    unsigned flushed;      /* the slots for which an owner or a fallback has acknowledged it */
+    unsigned unknown;      /* the slots that took no writes, by the rows of its coordinator */
+    int struck[LIMIT_N];   /* by slot: the crashes and refusals (checkers/deliveries.h) */
+    bool hint_lost;        /* A disk has lost a hint of it. */
     bool measures;         /* It went to a distant home whose time was not known yet. */
     bool forfeit;          /* it was on so many lost disks that it may be gone */
     instant_t first;       /* the oldest version that it made */

@@ -560,7 +560,7 @@ void random_clients_answer (sim_t *sim, const node_t *node, bytes_t connection, 
     replies_check (sim, index, frame);
     if (attempt->change != NO_CHANGE && replies_status (frame) == STATUS_OK) {
         if (index % (sim->users ? 64 : 4) == 0) /* copying every disk is slow */
-            stores_check_durable (sim, attempt->change);
+            stores_check_durable (sim, attempt);
         faults_acknowledged (sim);
     }
     if (attempt->add + attempt->shop_write > 0 && replies_status (frame) == STATUS_OK)

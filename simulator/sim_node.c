@@ -118,6 +118,7 @@ static void s_check_sent (sim_t *sim, node_t *self, role_id_t from, const node_t
     const message_t *message = effect->message;
     ownership_said (sim, self, from, to, message);
     stages_sent (sim, self, message);
+    deliveries_sent (sim, self, to, message);
     early_states_sent (sim, self, message);
     remote_links_sent (sim, self, to, message);
     needless_repeats_sent (sim, self, to, message);
@@ -298,6 +299,8 @@ static void s_step_checked (sim_t *sim, node_t *self, role_id_t role, const even
         shop_mints_after (sim, self, &event->message->mint, home);
     s_watch_rest (sim, self, role, event);
     excuses_watch (sim, self, role);
+    if (role == ROLE_COORDINATOR)
+        one_machine_watch (sim, self);
     if (drop)
         hint_deletion_after (sim, self, drop);
     if (role == ROLE_REPLICA) {

@@ -135,7 +135,8 @@ typedef struct {
 typedef struct {
     uint64_t request;
     uint32_t key;
-    bool repeated;
+    uint64_t first_us;   /* when it was sent */
+    uint64_t last_us;    /* when it was last sent again; 0: never */
     uint64_t refused_us; /* after it was repeated; 0: never */
 } sent_mint_t;
 
@@ -150,6 +151,9 @@ struct node {
     size_t index;
     size_t first;        /* the index of its node's first shard; without shards, its own */
     uint64_t reached_us; /* in a first shard: see one_machine_arrived */
+    /* By region: when its coordinator last knew only one node there (checkers/one_machine.h). */
+    uint64_t lone_us[LIMIT_REGIONS];
+    bool was_lone;  /* in a first shard: The node may still have two replicas from that time. */
     uint8_t site;   /* the node's location in the network: its region, or 1 in a distant zone */
     uint8_t region; /* its number, if the seed has drawn regions */
     standing_t standing;

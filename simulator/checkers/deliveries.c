@@ -24,6 +24,12 @@ static bool s_is_own (const node_t *self, const message_t *message)
     return message->from.node == 0 || message->from.node == self->view.node;
 }
 
+static void s_strike (past_write_t *put, unsigned slots, int step)
+{
+    for (unsigned slot = 0; slot < LIMIT_N; slot++)
+        put->struck[slot] += slots >> slot & 1 ? step : 0;
+}
+
 void deliveries_count (sim_t *sim, const node_t *self, const message_t *message, int step)
 {
     object_t object;
@@ -36,9 +42,7 @@ void deliveries_count (sim_t *sim, const node_t *self, const message_t *message,
         if (put == NO_CHANGE)
             continue;
         past_write_t *change = &sim->history.changes[put];
-        unsigned slots = s_slots (sim, self, change->key, message->replicate.slot);
-        for (unsigned slot = 0; slot < LIMIT_N; slot++)
-            change->dropped[slot] += slots >> slot & 1 ? step : 0;
+        s_strike (change, s_slots (sim, self, change->key, message->replicate.slot), step);
     }
     object_clear (&object);
 }
@@ -54,7 +58,7 @@ static void s_note_mint (sim_t *sim, const mint_t *mint)
             continue;
         uint32_t put = history_put (&sim->history, mint->value);
         if (put != NO_CHANGE)
-            sim->history.changes[put].dropped[mint->slot]++;
+            sim->history.changes[put].struck[mint->slot]++;
     }
 }
 
@@ -83,7 +87,8 @@ void deliveries_acknowledged (sim_t *sim, const node_t *coordinator, past_write_
 {
     size_t first = (size_t) slot_table_partition (sim, put->key) * sim->plan.settings.n;
     for (unsigned slot = 0; slot < sim->plan.settings.n; slot++)
-        put->unknown |= (unsigned) (coordinator->view.slots[first + slot].owner == 0) << slot;
+        put->unknown |= (unsigned) (row_server (&coordinator->view.slots[first + slot]) == 0)
+                        << slot;
 }
 
 static bool s_is_request_of (const past_write_t *put, uint64_t request)
@@ -91,23 +96,49 @@ static bool s_is_request_of (const past_write_t *put, uint64_t request)
     bool found = false;
     for (size_t t = 0; t < HISTORY_TRIES; t++)
         found = found || put->requests[t] == request;
-    return found;
+    return found && request != 0;
 }
 
-/*  An operation ends when it sends its last hint to its own node, before that hint is committed. */
-static void s_note_own_hint (sim_t *sim, const replicate_t *replicate)
+/*  The operation may end before its own replica has flushed the copy. */
+static void s_note_kept (sim_t *sim, const node_t *self, const replicate_t *replicate)
 {
-    for (uint32_t k = 0; k < sim->history.changes_count; k++)
-        if (s_is_request_of (&sim->history.changes[k], replicate->request))
-            sim->history.changes[k].hinted_us = sim->now_us;
+    for (uint32_t i = 0; i < sim->history.changes_count; i++) {
+        past_write_t *put = &sim->history.changes[i];
+        if (s_is_request_of (put, replicate->request)) {
+            put->keepers |= 1u << self->index;
+            put->kept |= s_slots (sim, self, put->key, replicate->slot);
+        }
+    }
+}
+
+static void s_note_flushed (sim_t *sim, const node_t *self, uint64_t request, uint8_t slot)
+{
+    for (uint32_t i = 0; i < sim->history.changes_count; i++) {
+        past_write_t *put = &sim->history.changes[i];
+        if (!s_is_request_of (put, request))
+            continue;
+        put->flushed |= 1u << slot;
+        if (put->keepers == 1u << self->index)
+            put->kept &= ~s_slots (sim, self, put->key, slot);
+    }
+}
+
+void deliveries_sent (sim_t *sim, const node_t *self, const node_t *to, const message_t *message)
+{
+    const replicate_reply_t *stored = &message->replicate_reply;
+    const mint_reply_t *minted = &message->mint_reply;
+    if (message->type == MESSAGE_replicate && to == self && message->from.role == ROLE_COORDINATOR)
+        s_note_kept (sim, self, &message->replicate);
+    else if (message->type == MESSAGE_replicate_reply && stored->result == RESULT_STORED)
+        s_note_flushed (sim, self, stored->request, stored->slot);
+    else if (message->type == MESSAGE_mint_reply && minted->status == STATUS_OK && minted->durable)
+        s_note_flushed (sim, self, minted->request, minted->slot);
 }
 
 void deliveries_stored (sim_t *sim, const node_t *self, const message_t *message)
 {
     if (message->type == MESSAGE_mint && s_is_own (self, message))
         s_note_mint (sim, &message->mint);
-    if (message->type == MESSAGE_replicate && message->replicate.hint && s_is_own (self, message))
-        s_note_own_hint (sim, &message->replicate);
     for (size_t i = 0; message->type == MESSAGE_replicate && i < sim->effects.count; i++) {
         const message_t *reply = sim->effects.items[i].message;
         if (reply && reply->type == MESSAGE_replicate_reply &&
@@ -120,33 +151,48 @@ void deliveries_stored (sim_t *sim, const node_t *self, const message_t *message
 void deliveries_interrupt (sim_t *sim, const node_t *self)
 {
     const coordinator_t *coordinator = self->actors[ROLE_COORDINATOR].core;
-    for (size_t i = 0; coordinator && i < coordinator->capacity; i++) {
-        const operation_t *operation = coordinator->table[i];
-        for (uint32_t k = 0; operation && k < sim->history.changes_count; k++) {
-            past_write_t *put = &sim->history.changes[k];
-            put->interrupted |= s_is_request_of (put, operation->id);
-        }
-    }
-    for (uint32_t k = 0; k < sim->history.changes_count; k++) /* A batch takes no time. */
-        sim->history.changes[k].interrupted |= sim->history.changes[k].hinted_us == sim->now_us;
+    past_write_t *puts = sim->history.changes, *end = puts + sim->history.changes_count;
+    for (size_t i = 0; coordinator && i < coordinator->capacity; i++)
+        for (past_write_t *put = puts; coordinator->table[i] && put < end; put++)
+            if (s_is_request_of (put, coordinator->table[i]->id))
+                s_strike (put, ~0u, 1);
+    for (past_write_t *put = puts; put < end; put++)
+        if (put->keepers >> self->index & 1)
+            s_strike (put, put->kept, 1);
 }
 
-/*  Returns true if the node owns a slot of the put's key, and no copy for that slot was dropped. If
- *  rows have changed since the put, data may have moved between slots, so any drop counts. */
+/*  Returns true if a crash or a refusal has struck before the copy for the slot was flushed. If
+ *  rows have changed since the put, data may have moved between slots, so any strike counts. */
+static bool s_was_struck (const sim_t *sim, const past_write_t *put, uint32_t slot)
+{
+    bool any = false;
+    for (uint32_t other = 0; other < sim->plan.settings.n; other++)
+        any |= put->struck[other] > 0;
+    if (sim->observed.written_us > put->sent_us)
+        return any;
+    return put->struck[slot] > 0 && !(put->flushed >> slot & 1);
+}
+
+/*  Returns true if the coordinator did not know the slot, which opened before an owner had the put.
+ *  The slot's rebuild could not find the put then. */
+static bool s_was_unknown (sim_t *sim, const past_write_t *put, uint32_t slot)
+{
+    size_t place = (size_t) slot_table_partition (sim, put->key) * sim->plan.settings.n + slot;
+    uint64_t opened_us = sim->observed.slots[place].opened_us;
+    bool unknown =
+        put->acked_us < opened_us || (put->acked_us < put->owned_us && (put->unknown >> slot & 1));
+    return unknown && opened_us < put->owned_us;
+}
+
+/*  Returns true if the node owns a slot of the put's key, and must have got the put for it. */
 static bool s_is_owed (sim_t *sim, const past_write_t *put, const node_t *node)
 {
     uint32_t partition = slot_table_partition (sim, put->key);
-    bool owns = false;
-    for (uint32_t slot = 0; slot < sim->plan.settings.n; slot++) {
-        bool own = slot_table_owner (sim, partition, slot) == node;
-        if (put->dropped[slot] > 0 && (own || sim->observed.written_us > put->sent_us))
-            return false;
-        uint64_t opened_us = sim->observed.slots[partition * sim->plan.settings.n + slot].opened_us;
-        bool unknown = put->acked_us < opened_us ||
-                       (put->acked_us < put->owned_us && (put->unknown >> slot & 1));
-        owns |= own && !(unknown && opened_us < put->owned_us);
-    }
-    return owns;
+    for (uint32_t slot = 0; slot < sim->plan.settings.n; slot++)
+        if (slot_table_owner (sim, partition, slot) == node && put->lost == 0 && !put->hint_lost &&
+            !s_was_struck (sim, put, slot) && !s_was_unknown (sim, put, slot))
+            return true;
+    return false;
 }
 
 void deliveries_check (sim_t *sim)
@@ -160,7 +206,7 @@ void deliveries_check (sim_t *sim)
             /* A put without a minter came from another cluster. */
             if (!put->remove && history_is_promised (put) && !set_has (history->touched, i) &&
                 !set_has (inventory->owned, i) && !ttl_is_gone (sim, put) && put->minter != 0 &&
-                put->lost == 0 && !put->interrupted && s_is_owed (sim, put, node))
+                s_is_owed (sim, put, node))
                 sim_fail (sim, "delivered",
                           "put %u of key-%u was acknowledged, and neither its coordinator nor a "
                           "hint has brought it to node%zu",

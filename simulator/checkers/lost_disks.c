@@ -91,7 +91,7 @@ void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigne
     for (uint32_t i = 0; i < sim->history.changes_count; i++) {
         past_write_t *change = &sim->history.changes[i];
         /* The node may keep its own record of the put, and yet lose the hint for another owner. */
-        change->interrupted |= set_has ((*before_p)->hinted, i) && !set_has (after->hinted, i);
+        change->hint_lost |= set_has ((*before_p)->hinted, i) && !set_has (after->hinted, i);
         if (change->sent == 0 || (decided && !change->forfeit) ||
             !s_took (sim, i, *before_p, after, how))
             continue;

@@ -330,12 +330,17 @@ static uint32_t s_explained (const sim_t *sim, const attempt_list_t *attempts, c
 
 /*  In the story `bridged` only one of the three owners is ever faulty, and each node reaches the
  *  others at least by a bypass. So a quorum of a majority or more has two owners. No bypass is
- *  awaited after half of the time-out, which a search for a reachable home can use up. */
+ *  awaited after half of the time-out. Only a write's search for a reachable home may use up so
+ *  much of that half that a bypass comes too late. */
 static void s_judge_owners (sim_t *sim, uint32_t index, uint32_t owners, uint32_t need)
 {
-    uint64_t took_us = sim->now_us - sim->history.attempts[index].sent_us;
-    bool late = 2 * took_us >= sim->plan.settings.timeout_ms * UINT64_C (1000);
-    if (sim->plan.bridged && need >= 2 && owners < 2 && !late)
+    const call_t *attempt = &sim->history.attempts[index];
+    if (!sim->plan.bridged || need < 2)
+        return;
+    uint64_t half_us = sim->plan.settings.timeout_ms * UINT64_C (500);
+    bool late = history_is_write (attempt->op) && sim->now_us - attempt->sent_us >= half_us &&
+                repeated_mints_search_us (sim, attempt) >= half_us / 2;
+    if (owners < 2 && !late)
         sim_fail (sim, "owners-first",
                   "attempt %u needs %u answers, and has only %u of owners, although another node "
                   "reaches them",
@@ -462,6 +467,7 @@ static void s_judge_write (sim_t *sim, uint32_t index, status_t status, bytes_t 
     if (status == STATUS_OK && change->acked_us == 0) {
         change->acked_us = sim->now_us;
         change->acked_w = change->w;
+        change->acks = (uint8_t) acks;
         change->scope = attempt->scope;
         stages_answered (sim, index, acks);
         read_quorum_acknowledged (sim, &sim->nodes[attempt->node], change);

@@ -334,8 +334,9 @@ static uint32_t s_match (const sim_t *sim, const stored_slots_t *stored, size_t 
     return best;
 }
 
-void stores_check_durable (sim_t *sim, uint32_t index)
+void stores_check_durable (sim_t *sim, const call_t *attempt)
 {
+    uint32_t index = attempt->change;
     const past_write_t *change = &sim->history.changes[index];
     stored_slots_t stored;
     uint32_t owners = 0, copies = 0, holding = 0;
@@ -364,5 +365,5 @@ void stores_check_durable (sim_t *sim, uint32_t index)
                   "put %u of key-%u was answered ok with w=%u, and %u disks have it", index,
                   change->key, change->w, counted);
     else
-        one_machine_check_acks (sim, index, holding);
+        one_machine_check_acks (sim, attempt, holding);
 }

@@ -22,6 +22,6 @@ void stores_await_purged (sim_t *sim);
 void stores_check (sim_t *sim);
 
 /*  Call at the moment when the put is answered `ok`. */
-void stores_check_durable (sim_t *sim, uint32_t change);
+void stores_check_durable (sim_t *sim, const call_t *attempt);
 
 #endif
