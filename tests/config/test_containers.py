@@ -77,6 +77,29 @@ def read_manifest(name):
     return {one["kind"]: one for one in yaml.safe_load_all((FOLDER / name).read_text()) if one["metadata"]["name"] == "cartwheel"}
 
 
+class Manifests(harness.Case):
+    """These only read files, so they need no root."""
+    options = None
+
+    def test_the_manifests_are_rendered_from_the_chart(self):
+        subprocess.run(["bash", FOLDER / "render", "--check"], check=True)
+
+    def test_the_manifests_differ_only_in_their_need_of_a_secret(self):
+        secure, opened = read_manifest("kubernetes.yaml"), read_manifest("kubernetes-open.yaml")
+        node, = opened["StatefulSet"]["spec"]["template"]["spec"]["containers"]
+        self.assertTrue(node["envFrom"][0]["secretRef"].pop("optional"))
+        node["env"].remove({"name": "CARTWHEELD_SECURITY_TRUSTED", "value": "yes"})
+        self.assertEqual(secure, opened)
+        self.assertNotIn("Secret", secure)
+
+    def test_a_node_and_the_gateways_fit_the_place_of_a_node_of_0_9_0(self):
+        kinds = {one["kind"]: one["spec"] for one in yaml.safe_load_all((FOLDER / "kubernetes.yaml").read_text())}
+        pods = [kinds["StatefulSet"]] + [kinds["Deployment"]] * kinds["Deployment"]["replicas"]
+        requests = [pod["template"]["spec"]["containers"][0]["resources"]["requests"] for pod in pods]
+        for resource, unit, before in ("cpu", "m", 500), ("memory", "Mi", 1024):
+            self.assertLessEqual(sum(int(re.fullmatch(r"(\d+)" + unit, one[resource])[1]) for one in requests), before)
+
+
 class Container(homes.Machine):
     def __init__(self, case, host, name, command, environment):
         super().__init__(case, host)
@@ -206,24 +229,6 @@ class Containers(homes.Machines):
             os.kill(first, signal.SIGTERM)
             self.assertEqual(container.process.wait(homes.SECONDS), 0)
         self.assertEqual(container.run(*alone, "cartwheeld", "--all-addresses").returncode, 2)
-
-    def test_the_manifests_are_rendered_from_the_chart(self):
-        subprocess.run(["bash", FOLDER / "render", "--check"], check=True)
-
-    def test_the_manifests_differ_only_in_their_need_of_a_secret(self):
-        secure, opened = read_manifest("kubernetes.yaml"), read_manifest("kubernetes-open.yaml")
-        node, = opened["StatefulSet"]["spec"]["template"]["spec"]["containers"]
-        self.assertTrue(node["envFrom"][0]["secretRef"].pop("optional"))
-        node["env"].remove({"name": "CARTWHEELD_SECURITY_TRUSTED", "value": "yes"})
-        self.assertEqual(secure, opened)
-        self.assertNotIn("Secret", secure)
-
-    def test_a_node_and_the_gateways_fit_the_place_of_a_node_of_0_9_0(self):
-        kinds = {one["kind"]: one["spec"] for one in yaml.safe_load_all((FOLDER / "kubernetes.yaml").read_text())}
-        pods = [kinds["StatefulSet"]] + [kinds["Deployment"]] * kinds["Deployment"]["replicas"]
-        requests = [pod["template"]["spec"]["containers"][0]["resources"]["requests"] for pod in pods]
-        for resource, unit, before in ("cpu", "m", 500), ("memory", "Mi", 1024):
-            self.assertLessEqual(sum(int(re.fullmatch(r"(\d+)" + unit, one[resource])[1]) for one in requests), before)
 
     def guards(self, one, last):
         """The chart's hook, while the last of three nodes runs and while it is down."""
