@@ -18,7 +18,7 @@ typedef struct {
     uint32_t sent;      /* tries */
     uint32_t refused;   /* tries that the node refused without counting */
     uint32_t lost;      /* disks with it that were lost since its owners were equal */
-    bool unnoticed;     /* A node with such a disk may answer reads without the increment. */
+    uint8_t unnoticed;  /* A node with such a disk may answer reads without the increment. */
     bool forfeit;       /* `lost` has reached w: it may be gone (checkers/lost_disks.h) */
     uint64_t acked_us;  /* when a node first answered `ok`; 0: never */
     uint64_t strict_us; /* when a node first answered `ok` to a strict add; 0: never */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "simulator/checkers/exemptions.h"
 #include "simulator/checkers/membership.h"
 #include "actors/gossip/gossip_state.h"
 #include "actors/replica/metadata_store.h"
@@ -431,7 +432,7 @@ static void s_strike_restore (sim_t *sim, node_t *self)
         s_stop_others (sim, self);
     sim_node_kill (sim, self, FAULT_RESTORE);
     disk_faults_restore (sim, self);
-    if (sim->plan.purges && self->clock_ms < 0)
+    if (sim->plan.purges && exemptions_apply (sim, EXEMPT_SLOW_OLDER_COPY, self->clock_ms < 0))
         clocks_set (self, 0);
     if (sim->plan.purges && sim->plan.on[FAULT_PARTITION])
         s_leave_alone (sim, self, FAULT_RESTORE);

@@ -5,6 +5,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "simulator/checkers/exemptions.h"
 #include "simulator/checkers/membership.h"
 #include "burst.h"
 #include "random_clients.h"
@@ -176,6 +177,7 @@ sim_t *sim_new_planned (const scenario_t *plan, bool verbose)
     rng_seed (&self->rng_faults, seed ^ 0x6661756c7473);
     rng_seed (&self->rng_clients, seed ^ 0x636c69656e7473);
     self->observers = &s_observers;
+    self->exemptions = memory_new (1, sizeof *self->exemptions);
     self->fault_at_ack = FAULT_COUNT;
     self->now_us = START_US;
     self->wall_ms = WALL_MS;
@@ -227,6 +229,7 @@ void sim_destroy (sim_t **self_p)
     effects_clear (&self->effects);
     bytes_clear (&self->answer);
     bytes_clear (&self->damaged_record.key);
+    free (self->exemptions);
     free (self->tokens);
     free (self->clients);
     free (self);
@@ -309,7 +312,9 @@ void sim_run (sim_t *self)
     if (self->plan.regions_count > 0)
         region_operator_spread (self);
     random_clients_start (self);
-    if (self->plan.locks)
+    /* No story gives a split brain these clients. */
+    if (!exemptions_apply (self, EXEMPT_UNDECIDED_SPLIT, self->plan.split_brain) &&
+        self->plan.locks)
         lock_clients_start (self);
     if (self->plan.redis)
         redis_clients_start (self);

@@ -1,6 +1,7 @@
 /*  settle.c - see settle.h. */
 #include "settle.h"
 
+#include "simulator/checkers/exemptions.h"
 #include "simulator/checkers/membership.h"
 #include "core/ring.h"
 #include "simulator/checkers/replies.h"
@@ -41,7 +42,8 @@ bool settle_ask (sim_t *sim, request_spec_t *spec)
             return true;
         bool lone = sim->plan.settings.n == 1 ||
                     sim->plan.nodes_count - sim->plan.shards_count == 1 || sim->plan.reckless;
-        if (status == STATUS_INTERNAL && spec->op == OP_GET && lone)
+        if (status == STATUS_INTERNAL && spec->op == OP_GET &&
+            exemptions_apply (sim, EXEMPT_ONLY_COPY, lone))
             return false; /* damage to the only copy stays an error until the next write */
         sim_pass (sim, sim->now_us + TRY_US, false);
     }

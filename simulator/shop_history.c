@@ -7,6 +7,7 @@
 #include "clocks.h"
 #include "simulator/checkers/excuses.h"
 #include "messages/memory.h"
+#include "simulator/checkers/exemptions.h"
 
 void shop_history_init (sim_t *sim)
 {
@@ -63,8 +64,9 @@ static void s_lapse (const sim_t *sim, shop_end_t *end, bool renewable, uint64_t
     bool renewed = renewable && end->renewed_us > 0;
     bool passed = end->at_ms > 0 && end->at_ms <= clocks_passed_ms (sim);
     end->passed |= passed && !renewed;
-    end->holds = (passed || (end->at_ms > 0 && end->at_ms <= wall_ms)) &&
-                 !(renewed && end->renewed_us < knows_us);
+    end->holds =
+        (passed || (end->at_ms > 0 && end->at_ms <= wall_ms)) &&
+        (!renewed || exemptions_apply (sim, EXEMPT_MISSED_RENEWAL, end->renewed_us >= knows_us));
     end->lapsed |= end->holds;
 }
 
@@ -72,17 +74,25 @@ void shop_history_lapse (const sim_t *sim, shop_key_t *key, uint64_t wall_ms, ui
 {
     for (shop_write_t *write = key->writes; write < key->writes + key->count; write++) {
         /* A renewal may have missed a twin, and leaves the `ttl` of fields. */
-        s_lapse (sim, &write->key_end, write->mints == 1, wall_ms, knows_us);
+        bool twin = write->key_end.renewed_us > 0 &&
+                    exemptions_apply (sim, EXEMPT_TWIN_EXPIRY, write->mints != 1);
+        s_lapse (sim, &write->key_end, !twin, wall_ms, knows_us);
         s_lapse (sim, &write->value_end, write->mints == 1 && write->puts == SHOP_OWN, wall_ms,
                  knows_us);
     }
 }
 
-void shop_history_lose (sim_t *sim, uint32_t key, bool unnoticed)
+void shop_history_doubt (shop_key_t *key, uint8_t unnoticed)
+{
+    key->unsure_us = UINT64_MAX;
+    key->unnoticed = unnoticed;
+}
+
+void shop_history_lose (sim_t *sim, uint32_t key, uint8_t unnoticed)
 {
     shop_key_t *self = &sim->shop[key];
     if (unnoticed)
-        self->unsure_us = UINT64_MAX;
+        shop_history_doubt (self, unnoticed);
     if (++self->lost < sim->plan.settings.w)
         return;
     self->server.left = true;

@@ -97,6 +97,7 @@ typedef struct shop_key {
     shop_server_t server;
     uint32_t lost;       /* disks with it that were lost since its owners were equal */
     uint64_t unsure_us;  /* until then an owner may have answered from an older folder */
+    uint8_t unnoticed;   /* the LOSS_ bits of the last loss that has set `unsure_us` */
     uint64_t watched_us; /* the last look of checkers/shop_space.h */
     uint64_t planned_us; /* when that first found the plan of a fold; 0: never */
 } shop_key_t;
@@ -120,8 +121,11 @@ bool shop_history_is_skewed (const sim_t *sim, const shop_key_t *key);
  *  Notes the ends that it may act on. */
 void shop_history_lapse (const sim_t *sim, shop_key_t *key, uint64_t wall_ms, uint64_t knows_us);
 
-/*  A disk has lost its state of the key. With `unnoticed` its node may still answer reads. */
-void shop_history_lose (sim_t *sim, uint32_t key, bool unnoticed);
+/*  After a loss with these LOSS_ bits (checkers/lost_disks.h), a node may answer with an older
+ *  state of the key. */
+void shop_history_doubt (shop_key_t *key, uint8_t unnoticed);
+/*  A disk has lost its state of the key. `unnoticed` is 0, or as above. */
+void shop_history_lose (sim_t *sim, uint32_t key, uint8_t unnoticed);
 /*  The owners of the key are equal: earlier losses do not count any more. */
 void shop_history_settle (sim_t *sim, uint32_t key);
 /*  Whether a loss counts against some key. */

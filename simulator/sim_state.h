@@ -445,6 +445,7 @@ struct sim {
     scenario_t plan;
     trace_t trace;
     score_t score;
+    struct exemptions *exemptions; /* owned; also a checker that changes nothing else counts here */
     queue_t queue;
     queue_t held; /* frames that wait for network_release */
     uint64_t now_us;

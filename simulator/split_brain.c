@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "simulator/checkers/exemptions.h"
 #include "simulator/checkers/membership.h"
 #include "random_clients.h"
 #include "actors/replica/metadata_store.h"
@@ -146,5 +147,6 @@ bool split_brain_silences (const sim_t *sim, const char *checker)
     bool silent = false;
     for (size_t i = 0; i < sizeof contested / sizeof *contested; i++)
         silent = silent || strcmp (checker, contested[i]) == 0;
-    return silent && split_brain_lasts (&sim->operator.split_brain);
+    return silent && exemptions_apply (sim, EXEMPT_SPLIT_BRAIN,
+                                       split_brain_lasts (&sim->operator.split_brain));
 }

@@ -9,6 +9,7 @@
 #include "network.h"
 #include "scene.h"
 #include "sim_node.h"
+#include "simulator/checkers/exemptions.h"
 
 #define DOWN_S 10u        /* Gossip has found a node down, or up again, after this time. */
 #define FORGETS_COUNT 40u /* more than the revisions that a key keeps */
@@ -308,11 +309,12 @@ static bool s_decide_and_read (sim_t *sim, const node_t *writer, const node_t *r
     get = scene_wait (sim, scene_send (sim, reader, OP_GET, strict));
     if (get->status != STATUS_OK && get->status != STATUS_NOT_FOUND)
         return false;
+    bool exempt = exemptions_apply (sim, EXEMPT_REGION_PASSED_OVER, passed_over);
     if (scene_shows (&get->reply, value))
         return true;
     trace_say (&sim->trace, sim->now_us, "scene: node%zu has passed a region over",
                writer->index + 1);
-    if (!passed_over)
+    if (!exempt)
         sim_fail (sim, "all-regions",
                   "node%zu misses a write that node%zu has decided with it in reach",
                   reader->index + 1, writer->index + 1);

@@ -11,6 +11,7 @@ libsimulator_a_SOURCES += \
 	%D%/due_times.c %D%/due_times.h \
 	%D%/early_states.c %D%/early_states.h \
 	%D%/excuses.c %D%/excuses.h \
+	%D%/exemptions.c %D%/exemptions.h \
 	%D%/fences.c %D%/fences.h \
 	%D%/foundings.c %D%/foundings.h \
 	%D%/hint_deletion.c %D%/hint_deletion.h \

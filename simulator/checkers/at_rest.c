@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "exemptions.h"
 #include "membership.h"
 #include "simulator/disk_faults.h"
 #include "counts.h"
@@ -44,7 +45,7 @@ static void s_check_shown (sim_t *sim, uint32_t index)
         const past_write_t *by = &history->changes[i];
         if (!history_is_promised (by) || !set_has (by->shown, index))
             continue;
-        const char *checker = twins_checker (twins_comeback (sim, put, by),
+        const char *checker = twins_checker (sim, twins_comeback (sim, put, by),
                                              by->remove ? "resurrection" : "false-siblings");
         if (checker)
             sim_fail (sim, checker,
@@ -61,10 +62,11 @@ static void s_check_values (sim_t *sim, uint32_t key, const uint64_t *values)
         const past_write_t *change = &history->changes[i];
         if (change->key != key || change->remove)
             continue;
+        bool owed = !exemptions_of_change (sim, change) && !exemptions_of_replaced (sim, i) &&
+                    !exemptions_apply (sim, EXEMPT_EXPIRED, ttl_is_gone (sim, change));
         if (set_has (values, i))
             s_check_shown (sim, i);
-        else if (history_is_promised (change) && !set_has (history->touched, i) &&
-                 !ttl_is_gone (sim, change))
+        else if (owed)
             sim_fail (
                 sim, "lost-write",
                 "put %u of key-%u was acknowledged, nobody who saw it replaced it, and it is gone",
@@ -236,7 +238,7 @@ void at_rest_check (sim_t *sim)
         stores_check (sim);
     uint32_t r =
         sim->plan.first_n > 0 ? (membership_replicas (sim) + 1u) / 2 : sim->plan.settings.r;
-    if (!sim->failed && r <= membership_nodes (sim)) /* else there is no listing */
+    if (!sim->failed && !exemptions_apply (sim, EXEMPT_FEW_NODES, r > membership_nodes (sim)))
         s_check_listing (sim, live);
     if (!sim->failed && scenario_reconfigures (&sim->plan) && sim->plan.regions_count == 0 &&
         !sim->plan.own && !sim->plan.sharded) {

@@ -1,6 +1,7 @@
 /*  counts.c - see counts.h. */
 #include "counts.h"
 
+#include "exemptions.h"
 #include "simulator/counter_clients.h"
 #include "read_quorum.h"
 
@@ -42,6 +43,21 @@ void counts_answer (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
     codec_clear (&add_reply_schema, &added);
 }
 
+/*  Returns true if the read must count the increment. Until the cluster is at rest, a copy of a
+ *  sloppy one may be a hint. */
+static bool s_is_due (const sim_t *sim, const added_once_t *add, uint64_t since_us,
+                      locality_t scope)
+{
+    if ((add->acked_us == 0 && add->refused >= add->sent) || add->acked_us >= since_us ||
+        exemptions_of_write (sim, add->acked_us, add->forfeit, add->scope))
+        return false;
+    return since_us == COUNTS_AT_REST ||
+           (!exemptions_apply (sim, EXEMPT_WEAK_QUORUM,
+                               add->strict_us == 0 || add->strict_us >= since_us) &&
+            !exemptions_of_unnoticed (sim, add->unnoticed) &&
+            read_quorum_meets (sim, scope, add->strict_scope));
+}
+
 void counts_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us, locality_t scope)
 {
     for (uint32_t i = 0; i < s_adds (sim); i++) {
@@ -49,21 +65,19 @@ void counts_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us, l
         unsigned times = (unsigned) (count >> 2 * add->place & 3);
         if (add->key != key)
             continue;
-        /* Until the cluster is at rest, a copy of a sloppy add may be a hint. */
-        bool meets = !add->unnoticed && read_quorum_meets (sim, scope, add->strict_scope);
-        uint64_t due_us = since_us == COUNTS_AT_REST ? add->acked_us : meets ? add->strict_us : 0;
+        bool due = s_is_due (sim, add, since_us, scope);
         if (times > 1)
             sim_fail (sim, "counted", "add %u of key-%u is counted %u times", i, key, times);
         else if (times > 0 && add->refused >= add->sent)
             sim_fail (sim, "counted", "add %u of key-%u is counted, and each try was refused", i,
                       key);
-        else if (times == 0 && due_us > 0 && due_us < since_us && !add->forfeit)
+        else if (times == 0 && due)
             sim_fail (sim, "counted", "add %u of key-%u was answered ok, and is not counted", i,
                       key);
     }
 }
 
-void counts_lose (sim_t *sim, uint32_t key, uint64_t adds, bool unnoticed)
+void counts_lose (sim_t *sim, uint32_t key, uint64_t adds, uint8_t unnoticed)
 {
     for (uint32_t i = 0; adds != 0 && i < s_adds (sim); i++) {
         added_once_t *add = &sim->counter_clients->adds[i];
@@ -80,7 +94,7 @@ void counts_settle (sim_t *sim, uint32_t key)
     for (uint32_t i = 0; i < s_adds (sim); i++)
         if (sim->counter_clients->adds[i].key == key) {
             sim->counter_clients->adds[i].lost = 0;
-            sim->counter_clients->adds[i].unnoticed = false;
+            sim->counter_clients->adds[i].unnoticed = 0;
         }
 }
 

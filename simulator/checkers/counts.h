@@ -17,9 +17,9 @@ void counts_answer (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame
 #define COUNTS_AT_REST UINT64_MAX
 void counts_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us, locality_t scope);
 
-/*  Notes that a disk has lost the key's increments whose digits are set in `adds`. `unnoticed` is
- *  true if the disk's node may still answer reads. */
-void counts_lose (sim_t *sim, uint32_t key, uint64_t adds, bool unnoticed);
+/*  Notes that a disk has lost the key's increments whose digits are set in `adds`. `unnoticed` has
+ *  the LOSS_ bits (lost_disks.h) by which the disk's node may still answer reads. */
+void counts_lose (sim_t *sim, uint32_t key, uint64_t adds, uint8_t unnoticed);
 /*  The owners of the key are equal: earlier losses do not count any more. */
 void counts_settle (sim_t *sim, uint32_t key);
 /*  Whether a loss counts against some add. */

@@ -3,6 +3,7 @@
 
 #include "actors/coordinator/coordinator_state.h"
 #include "core/key/object.h"
+#include "exemptions.h"
 #include "inventory.h"
 #include "membership.h"
 #include "slot_table.h"
@@ -189,8 +190,10 @@ static bool s_is_owed (sim_t *sim, const past_write_t *put, const node_t *node)
 {
     uint32_t partition = slot_table_partition (sim, put->key);
     for (uint32_t slot = 0; slot < sim->plan.settings.n; slot++)
-        if (slot_table_owner (sim, partition, slot) == node && put->lost == 0 && !put->hint_lost &&
-            !s_was_struck (sim, put, slot) && !s_was_unknown (sim, put, slot))
+        if (slot_table_owner (sim, partition, slot) == node &&
+            !exemptions_apply (sim, EXEMPT_LOST_COPY, put->lost > 0 || put->hint_lost) &&
+            !exemptions_apply (sim, EXEMPT_STRUCK_BEFORE_FLUSH, s_was_struck (sim, put, slot)) &&
+            !exemptions_apply (sim, EXEMPT_UNKNOWN_SLOT, s_was_unknown (sim, put, slot)))
             return true;
     return false;
 }
@@ -201,12 +204,13 @@ void deliveries_check (sim_t *sim)
     history_touch (&sim->history);
     for (const node_t *node = sim->nodes; node < sim->nodes + sim->plan.nodes_count; node++) {
         inventory_t *inventory = inventory_new (sim, node);
-        for (uint32_t i = 0; i < history->changes_count && inventory->damaged == 0; i++) {
+        bool damaged = exemptions_apply (sim, EXEMPT_DAMAGED_RECORD, inventory->damaged > 0);
+        for (uint32_t i = 0; i < history->changes_count && !damaged; i++) {
             const past_write_t *put = &history->changes[i];
             /* A put without a minter came from another cluster. */
             if (!put->remove && history_is_promised (put) && !set_has (history->touched, i) &&
-                !set_has (inventory->owned, i) && !ttl_is_gone (sim, put) && put->minter != 0 &&
-                s_is_owed (sim, put, node))
+                !ttl_is_gone (sim, put) && put->minter != 0 && s_is_owed (sim, put, node) &&
+                !set_has (inventory->owned, i))
                 sim_fail (sim, "delivered",
                           "put %u of key-%u was acknowledged, and neither its coordinator nor a "
                           "hint has brought it to node%zu",

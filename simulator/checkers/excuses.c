@@ -2,6 +2,7 @@
 #include "excuses.h"
 
 #include "actors/replica/replica_state.h"
+#include "exemptions.h"
 #include "inventory.h"
 #include "slot_table.h"
 #include "linearizable.h"
@@ -37,7 +38,7 @@ bool excuses_full_disk (const sim_t *sim, uint64_t since_us)
 
 bool excuses_wrong_clock (const sim_t *sim, uint64_t since_us)
 {
-    return sim->wrong_clock_us >= since_us;
+    return exemptions_apply (sim, EXEMPT_WRONG_CLOCK, sim->wrong_clock_us >= since_us);
 }
 
 void excuses_note_time (sim_t *sim, uint64_t time_ms)

@@ -5,6 +5,7 @@
 
 #include "core/key/object.h"
 #include "core/ring.h"
+#include "exemptions.h"
 #include "messages/memory.h"
 #include "simulator/network.h"
 #include "slot_table.h"
@@ -53,7 +54,7 @@ static bool s_covers (const sim_t *sim, store_t *disk, bytes_t key, int slot, by
  *  durabilities promise the committed data, which the process sees. */
 static bool s_keeps (const sim_t *sim, const node_t *node, bytes_t key, int slot, bytes_t state)
 {
-    bool flushed = sim->plan.settings.durability == DURABILITY_BATCH;
+    bool flushed = !exemptions_of_durability (sim);
     store_t *disk = flushed ? memory_store_backup (node->store) : NULL;
     bool has = s_covers (sim, disk ? disk : node->store, key, slot, state);
     store_destroy (&disk);
@@ -110,7 +111,7 @@ void hint_deletion_after (sim_t *sim, const node_t *self, const hint_drop_t *dro
         const hint_id_t *id = &drop->hints.items[i];
         bytes_t left = s_hint (sim, self, id);
         const node_t *owner = slot_table_owner (sim, id->partition, id->slot);
-        bool lost = owner && s_is_lost (sim, owner);
+        bool lost = owner && exemptions_apply (sim, EXEMPT_LOST_COPY, s_is_lost (sim, owner));
         bytes_t state = sim->dropping[i];
         if (state.size > 0 && left.size == 0 && owner && !lost && !s_has (sim, owner, id, state) &&
             !s_passed_on (sim, self, owner, id, state) && !s_comes_back (sim, id, state))

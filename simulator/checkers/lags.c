@@ -1,6 +1,7 @@
 /*  lags.c - see lags.h. */
 #include "lags.h"
 
+#include "exemptions.h"
 #include "inventory.h"
 #include "simulator/counter_clients.h"
 #include "ttl.h"
@@ -51,8 +52,8 @@ static bool s_is_missing (const sim_t *sim, uint32_t index, const inventory_t *t
         if (set_has (change->shown, i) && set_has (there->puts, i) &&
             !set_has (anywhere->puts, i) && !history->changes[i].doubled)
             return true;
-    return set_has (anywhere->puts, index) && !set_has (there->puts, index) &&
-           !set_has (history->touched, index) && !ttl_is_gone (sim, change);
+    return set_has (anywhere->puts, index) && !exemptions_of_replaced (sim, index) &&
+           !set_has (there->puts, index) && !ttl_is_gone (sim, change);
 }
 
 static void s_check (sim_t *sim, const claim_of_lag_t *claim)
@@ -158,7 +159,8 @@ void lags_status (sim_t *sim, const call_t *attempt, const status_reply_t *statu
         sim->regions.even_us = attempt->sent_us;
     for (; claim.remote < sim->plan.regions_count; claim.remote++)
         if ((claim.all || claim.remote != region) && s_follows (sim, status, claim.remote) &&
-            s_all_follow (sim, claim.sources, claim.remote))
+            !exemptions_apply (sim, EXEMPT_UNKNOWN_LAG,
+                               !s_all_follow (sim, claim.sources, claim.remote)))
             s_check (sim, &claim);
 }
 

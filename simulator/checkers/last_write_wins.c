@@ -1,5 +1,6 @@
 /*  last_write_wins.c - see last_write_wins.h. */
 #include "last_write_wins.h"
+#include "exemptions.h"
 #include "ttl.h"
 
 uint32_t last_write_wins_change (const sim_t *sim, const mint_t *mint)
@@ -52,16 +53,18 @@ void last_write_wins_check (sim_t *sim, uint32_t key, const uint64_t *values)
     for (uint32_t i = 0; i < history->changes_count; i++) {
         const past_write_t *change = &history->changes[i];
         const char *what = change->remove ? "delete" : "put";
-        if (change->key != key || i == winner || !history_is_promised (change))
+        if (change->key != key || i == winner || exemptions_of_change (sim, change))
             continue;
         if (!won)
             sim_fail (sim, "newest", "%s %u of key-%u was acknowledged, and the key is not there",
                       what, i, key);
-        else if (set_has (change->shown, winner) && !won->doubled)
+        else if (set_has (change->shown, winner) &&
+                 !exemptions_apply (sim, EXEMPT_LATEST_TWIN, won->doubled))
             sim_fail (sim, "overtaken",
                       "%s %u of key-%u wins over the acknowledged %s %u, which had seen it",
                       won->remove ? "delete" : "put", winner, key, what, i);
-        else if (history_precedes (won->last, change->first) && !s_may_be_purged (sim, change))
+        else if (history_precedes (won->last, change->first) &&
+                 !exemptions_apply (sim, EXEMPT_PURGED_WINNER, s_may_be_purged (sim, change)))
             sim_fail (sim, "newest",
                       "%s %u of key-%u wins over the acknowledged %s %u, which is newer by %.3f s "
                       "and %d",

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "exemptions.h"
 #include "simulator/names.h"
 #include "one_machine.h"
 #include "voting.h"
@@ -13,6 +14,13 @@ static void s_fail (sim_t *sim, const char *checker, unsigned key, unsigned numb
 {
     if (!sim->locks->keys[key].forfeit)
         sim_fail (sim, checker, "write %u of lock-%u %s", number, key, what);
+}
+
+/*  Each decided get is a case for the exemptions that give up its key. */
+static bool s_is_judged (const sim_t *sim, const lock_key_t *self)
+{
+    return !exemptions_apply (sim, EXEMPT_LOST_DECIDER, self->lost_decider) &&
+           !exemptions_apply (sim, EXEMPT_LOST_MAJORITY, self->forfeit);
 }
 
 static bool s_is_conditional (const lock_write_t *write)
@@ -63,7 +71,10 @@ static void s_check_values (sim_t *sim, const char *checker, unsigned key, uint6
             if ((shown >> i & 1) && twinless && s_precedes (self, by, sent_us))
                 s_fail (sim, checker, key, i, "is there, although a write has removed it");
         }
-        may_go |= expires_us > 0 && expires_us <= sim->now_us;
+        bool expired = expires_us > 0 && expires_us <= sim->now_us;
+        may_go |= value->expires_us > sim->now_us
+                      ? exemptions_apply (sim, EXEMPT_EARLY_EXPIRY, expired)
+                      : expired;
         if (!(shown >> i & 1) && !may_go && s_precedes (self, value, sent_us))
             s_fail (sim, checker, key, i, "was acknowledged, and is missing");
         if (own != NULL)
@@ -120,9 +131,10 @@ static void s_note_outdated (const sim_t *sim, lock_key_t *self, const lock_writ
 }
 
 /*  Returns true if a request may find the revision `found` after `known`. */
-static bool s_may_follow (const lock_key_t *self, uint64_t found, uint64_t known)
+static bool s_may_follow (const sim_t *sim, const lock_key_t *self, uint64_t found, uint64_t known)
 {
-    return found >= known || (found == 0 && known < self->purged);
+    return found >= known ||
+           exemptions_apply (sim, EXEMPT_PURGED_REVISION, found == 0 && known < self->purged);
 }
 
 static void s_check_effect (sim_t *sim, unsigned key, unsigned number)
@@ -137,7 +149,7 @@ static void s_check_effect (sim_t *sim, unsigned key, unsigned number)
     if (write->missed)
         s_fail (sim, "late-write", key, number, "has taken effect after a decided get missed it");
     uint64_t basis = write->basis.revision;
-    if (!s_may_follow (self, basis, write->floor))
+    if (!s_may_follow (sim, self, basis, write->floor))
         s_fail (sim, "linearizable", key, number, "has taken effect with an outdated tag");
     for (const lock_write_t *other = self->writes; other < self->writes + self->count; other++) {
         if (other == write || !other->effective || !s_is_conditional (other))
@@ -145,7 +157,7 @@ static void s_check_effect (sim_t *sim, unsigned key, unsigned number)
         const lock_write_t *first = other->revision < write->revision ? other : write;
         const lock_write_t *second = first == write ? other : write;
         bool overlap = first->revision > 0
-                           ? !s_may_follow (self, second->basis.revision, first->revision)
+                           ? !s_may_follow (sim, self, second->basis.revision, first->revision)
                            : other->basis.revision == basis && (basis > 0 || self->purged == 0);
         if (overlap)
             s_fail (sim, "linearizable", key, number, "and another took effect on the same state");
@@ -167,12 +179,13 @@ void linearizable_read (sim_t *sim, unsigned key, const lock_view_t *view, bool 
     if (view->shown >> self->count != 0)
         s_fail (sim, "decided-value", key, self->count,
                 "or a later one is shown, but was not sent");
-    if (decided || !self->unflushed)
+    if (!exemptions_apply (sim, EXEMPT_UNFLUSHED_LOCK, self->unflushed) || decided)
         s_check_values (sim, "decided-value", key, view->shown, view->sent_us, NULL);
     for (unsigned i = 0; i < self->count; i++)
         if (view->shown >> i & 1)
             s_check_effect (sim, key, i);
-    if (decided && !self->forfeit && !s_may_follow (self, view->revision, view->floor))
+    if (decided && s_is_judged (sim, self) &&
+        !s_may_follow (sim, self, view->revision, view->floor))
         sim_fail (sim, "linearizable", "a decided get of lock-%u is older than an earlier reply",
                   key);
     if (decided) {
@@ -298,5 +311,5 @@ void linearizable_lose_voters (sim_t *sim, unsigned nodes)
 {
     bool loses = sim->locks != NULL && voting_may_lose (sim, nodes);
     for (unsigned key = 0; loses && key < sim->locks->used; key++)
-        sim->locks->keys[key].forfeit = true;
+        sim->locks->keys[key].forfeit = sim->locks->keys[key].lost_decider = true;
 }

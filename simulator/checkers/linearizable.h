@@ -67,6 +67,7 @@ typedef struct {
     uint64_t reported; /* the highest revision in any reply */
     uint64_t purged;   /* A purge may have removed the revisions below this one. */
     bool forfeit;      /* A majority of its owners may have lost their disks. */
+    bool lost_decider; /* It is forfeit, because a region that may have decided alone is lost. */
     bool unflushed;    /* A power cut may have taken plain writes and commits. */
 } lock_key_t;
 

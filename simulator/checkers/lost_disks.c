@@ -113,7 +113,7 @@ void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigne
         if (s_took_key (key, *before_p, after, how))
             shop_history_lose (sim, key, unnoticed);
         else if ((how & LOSS_UNNOTICED) && sim->plan.first_n > 0)
-            sim->shop[key].unsure_us = UINT64_MAX; /* The older copy may serve a closed slot. */
+            shop_history_doubt (&sim->shop[key], unnoticed); /* It may serve a closed slot. */
     inventory_destroy (&after);
     inventory_destroy (before_p);
     node->lost_us = sim->now_us;

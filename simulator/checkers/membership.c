@@ -7,6 +7,7 @@
 #include "core/claim.h"
 #include "actors/replica/metadata_store.h"
 #include "core/ring.h"
+#include "exemptions.h"
 #include "slot_rows.h"
 #include "messages/memory.h"
 #include "one_machine.h"
@@ -138,7 +139,8 @@ const slot_t *membership_unready (const sim_t *sim)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         for (size_t k = 0; membership_has (&sim->nodes[i]) && k < slot_table_places (sim); k++)
-            if (!slot_is_whole (&sim->nodes[i].view.slots[k]) && !membership_vacant (sim, k))
+            if (!slot_is_whole (&sim->nodes[i].view.slots[k]) &&
+                !exemptions_apply (sim, EXEMPT_VACANT_SLOT, membership_vacant (sim, k)))
                 return &sim->nodes[i].view.slots[k];
     return NULL;
 }

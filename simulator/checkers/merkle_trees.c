@@ -5,6 +5,7 @@
 
 #include "core/hash.h"
 #include "core/merkle.h"
+#include "exemptions.h"
 #include "messages/memory.h"
 #include "simulator/sim_node.h"
 #include "store/record.h"
@@ -73,7 +74,8 @@ void merkle_trees_judge (sim_t *sim, node_t *self, const roots_reply_t *reply)
     if (reply->roots.count != count)
         sim_fail (sim, "tree", "node%zu was asked for %zu roots and gives %zu", self->index + 1,
                   count, reply->roots.count);
-    for (size_t i = 0; i < count && recount.sound && !sim->failed; i++) {
+    bool damaged = exemptions_apply (sim, EXEMPT_DAMAGED_RECORD, !recount.sound);
+    for (size_t i = 0; i < count && !damaged && !sim->failed; i++) {
         const root_t *root = &reply->roots.items[i];
         if (!root->served)
             sim_fail (sim, "tree", "at rest node%zu has no tree of slot %u of partition %u",

@@ -6,6 +6,7 @@
 #include "actors/coordinator/coordinator_state.h"
 #include "actors/gossip/gossip_state.h"
 #include "core/quorum_rule.h"
+#include "exemptions.h"
 #include "slot_table.h"
 
 bool one_machine_has_both (const node_t *one, const node_t *other)
@@ -135,7 +136,8 @@ void one_machine_check_acks (sim_t *sim, const call_t *attempt, uint32_t holding
         lone |= (holding >> i & 1) && s_counts_shards (sim, attempt, &sim->nodes[i]);
     /* The clients of `any-order` give no w, so only the reply tells how many nodes have counted. */
     uint32_t w = sim->plan.any_order && change->acked_us == sim->now_us ? change->acks : change->w;
-    if (!lone && change->lost + one_machine_count (sim, holding) < w)
+    if (!exemptions_apply (sim, EXEMPT_LONE_NODE, lone) &&
+        change->lost + one_machine_count (sim, holding) < w)
         sim_fail (sim, "one-machine",
                   "put %u of key-%u was answered ok with w=%u, and %u machines have it",
                   attempt->change, change->key, w, one_machine_count (sim, holding));
@@ -158,7 +160,7 @@ void one_machine_check_read (sim_t *sim, uint32_t index)
     uint32_t r = read->r;
     if (sim->plan.any_order && r == 1) /* Its clients give no r either. */
         r = quorum_rule (ring, &node->settings, slot_table_partition (sim, read->key)).r;
-    if (r > 1 && !s_counts_shards (sim, read, node) &&
+    if (r > 1 && !exemptions_apply (sim, EXEMPT_LONE_NODE, s_counts_shards (sim, read, node)) &&
         sim->nodes[node->first].reached_us < read->sent_us)
         sim_fail (sim, "one-machine-read",
                   "attempt %u, a get with r=%u, was answered by one machine", index + 1, r);

@@ -1,6 +1,7 @@
 /*  one_server.c - see one_server.h. */
 #include "one_server.h"
 
+#include "exemptions.h"
 #include "simulator/clocks.h"
 
 #define APART_US 2000u /* writes that are so far apart have different times */
@@ -133,8 +134,11 @@ void one_server_write (const sim_t *sim, shop_key_t *key, const shop_write_t *wr
                        uint64_t wall_ms, bool informed)
 {
     shop_server_t *self = &key->server;
-    self->left = !s_can_follow (sim, key, write, wall_ms) ||
-                 (!informed && s_needs_home (sim, key, write, wall_ms));
+    self->left =
+        self->left ||
+        exemptions_apply (sim, EXEMPT_RACED_KEY, !s_can_follow (sim, key, write, wall_ms)) ||
+        exemptions_apply (sim, EXEMPT_UNINFORMED_HOME,
+                          !informed && s_needs_home (sim, key, write, wall_ms));
     bool renews = write->op == OP_EXPIRE || write->op == OP_PERSIST;
     bool had_expiry = self->had_expiry || self->end_ms != SHOP_NEVER;
     bool expired = self->end_ms <= wall_ms || write->basis.expired;

@@ -6,6 +6,7 @@
 
 #include "core/ring.h"
 #include "actors/gossip/cluster_state.h"
+#include "exemptions.h"
 #include "repeated_mints.h"
 #include "slot_rows.h"
 #include "stamps.h"
@@ -47,9 +48,10 @@ void ownership_ended (node_t *self)
 /* ---- owners ---- */
 
 /*  A removed node and an older copy use their old rows until a member answers them. */
-static bool s_has_old_rows (const node_t *node)
+static bool s_has_old_rows (const sim_t *sim, const node_t *node)
 {
-    return node->standing == STANDING_REMOVED || slot_rows_are_void (node);
+    return exemptions_apply (sim, EXEMPT_REMOVED_NODE, node->standing == STANDING_REMOVED) ||
+           exemptions_apply (sim, EXEMPT_OLD_ROWS, slot_rows_are_void (node));
 }
 
 /*  Compares this node's current rows with those of the others. The owner of a reclaimed slot is
@@ -58,7 +60,7 @@ static void s_check_owned (sim_t *sim, const node_t *self)
 {
     const node_view_t *mine = &self->view;
     uint8_t n = sim->plan.settings.n;
-    if (s_has_old_rows (self))
+    if (s_has_old_rows (sim, self))
         return;
     for (size_t i = 0; i < slot_table_places (sim) && mine->cluster != 0; i++) {
         if (mine->slots[i].owner != mine->node)
@@ -73,10 +75,11 @@ static void s_check_owned (sim_t *sim, const node_t *self)
                           self->index + 1, i / n);
         for (size_t k = 0; k < sim->plan.nodes_count; k++) {
             const node_view_t *other = &sim->nodes[k].view;
-            if (&sim->nodes[k] != self && !s_has_old_rows (&sim->nodes[k]) &&
+            if (&sim->nodes[k] != self && !s_has_old_rows (sim, &sim->nodes[k]) &&
                 other->cluster == mine->cluster && other->slots[i].owner == other->node &&
-                !slot_table_reclaimed (sim, &mine->slots[i]) &&
-                !slot_table_reclaimed (sim, &other->slots[i]))
+                !exemptions_apply (sim, EXEMPT_SLOT_TAKEN_BACK,
+                                   slot_table_reclaimed (sim, &mine->slots[i]) ||
+                                       slot_table_reclaimed (sim, &other->slots[i])))
                 sim_fail (sim, "one-owner",
                           "node%zu and node%zu both own slot %zu of partition %zu", self->index + 1,
                           k + 1, i % n, i / n);
@@ -95,8 +98,8 @@ static void s_check_unmoved (sim_t *sim, const node_t *self, const slot_t *row)
 {
     const slot_t *first = &sim->observed.first[slot_table_place (sim, row)];
     if (sim->observed.founded && !scenario_reconfigures (&sim->plan) &&
-        !s_is_apart (sim, &self->view) && first->owner != row->owner &&
-        first->version <= row->version)
+        !exemptions_apply (sim, EXEMPT_LONE_FOUNDER, s_is_apart (sim, &self->view)) &&
+        first->owner != row->owner && first->version <= row->version)
         sim_fail (sim, "unmoved",
                   "by node%zu slot %u of partition %u has moved, in version %d, and nobody joined "
                   "or left",
@@ -110,7 +113,8 @@ static void s_check_phase (sim_t *sim, const node_t *self, const slot_t *row)
         row->version <= sim->observed.first[slot_table_place (sim, row)].version)
         return;
     sim->score.rebuilds++;
-    if (!scenario_loses (&sim->plan) && !scenario_reconfigures (&sim->plan))
+    if (!scenario_reconfigures (&sim->plan) &&
+        !exemptions_apply (sim, EXEMPT_LOST_COPY, scenario_loses (&sim->plan)))
         sim_fail (sim, "unmoved",
                   "by node%zu slot %u of partition %u is being rebuilt, in version %d, and no disk "
                   "was lost",

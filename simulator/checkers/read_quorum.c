@@ -3,6 +3,7 @@
 
 #include "core/hash.h"
 #include "core/ring.h"
+#include "exemptions.h"
 #include "simulator/names.h"
 #include "slot_table.h"
 #include "inventory.h"
@@ -72,7 +73,9 @@ void read_quorum_watch (sim_t *sim)
 bool read_quorum_meets (const sim_t *sim, locality_t read, locality_t write)
 {
     bool wanders = sim->plan.regions_count > 2 && (read.abroad || write.abroad);
-    return read.each || write.each || (read.region == write.region && !wanders);
+    return read.each || write.each ||
+           (!exemptions_apply (sim, EXEMPT_OTHER_REGION, read.region != write.region) &&
+            !exemptions_apply (sim, EXEMPT_NO_OPEN_SLOT, wanders));
 }
 
 bool read_quorum_overlaps (const sim_t *sim, const call_t *read, const past_write_t *write)
@@ -80,11 +83,12 @@ bool read_quorum_overlaps (const sim_t *sim, const call_t *read, const past_writ
     /* A node that was lone may own several slots of a partition. */
     uint32_t coshards = one_machine_is_strict (sim) ? sim->plan.shards_count : 0;
     uint32_t nodes = sim->plan.nodes_count - coshards, n = sim->plan.settings.n;
-    if (s_is_stranded (sim, write, read->sent_us))
+    if (exemptions_apply (sim, EXEMPT_SLOT_TAKEN_BACK, s_is_stranded (sim, write, read->sent_us)))
         return false;
     if (sim->plan.first_n > 0)
         return read_quorum_meets (sim, read->scope, write->scope);
-    return (uint32_t) write->acked_w + read->r > (n < nodes ? n : nodes);
+    return !exemptions_apply (sim, EXEMPT_WEAK_QUORUM,
+                              (uint32_t) write->acked_w + read->r <= (n < nodes ? n : nodes));
 }
 
 /* ---- how many slots there are ---- */
@@ -177,11 +181,12 @@ void read_quorum_check (sim_t *sim, const node_t *self, const bool *partitions)
     for (uint32_t i = 0; i < sim->history.changes_count && !sim->failed; i++) {
         const past_write_t *change = &sim->history.changes[i];
         uint32_t partition = s_partition_of (sim, change);
-        if (partitions[partition] && !change->remove && change->strict && !change->unnoticed &&
-            !ttl_is_gone (sim, change) &&
+        if (partitions[partition] && !change->remove && change->strict &&
+            !exemptions_of_unnoticed (sim, change->unnoticed) && !ttl_is_gone (sim, change) &&
             read_quorum_meets (sim, (locality_t){.region = self->region}, change->scope) &&
             history_is_promised (change) && !set_has (sim->history.touched, i) &&
-            !s_is_stranded (sim, change, sim->now_us))
+            !exemptions_apply (sim, EXEMPT_SLOT_TAKEN_BACK,
+                               s_is_stranded (sim, change, sim->now_us)))
             s_check (sim, self, i, partition, inventories);
     }
     for (size_t i = 0; i < sim->plan.nodes_count; i++)

@@ -3,6 +3,7 @@
 
 #include "actors/coordinator/coordinator_state.h"
 #include "backlogs.h"
+#include "exemptions.h"
 #include "membership.h"
 #include "simulator/names.h"
 
@@ -68,8 +69,8 @@ void remote_links_answered (sim_t *sim, uint32_t index, status_t status)
         sim->regions.written_us = sim->now_us;
     }
     if ((sim->plan.plot != PLOT_CUTS && sim->plan.plot != PLOT_BACKLOG) || attempt->scope.each ||
-        attempt->floor || attempt->ticket ||
-        !(writes || attempt->op == OP_GET || attempt->op == OP_KEYS))
+        !(writes || attempt->op == OP_GET || attempt->op == OP_KEYS) ||
+        exemptions_apply (sim, EXEMPT_FLOOR_OR_TICKET, attempt->floor || attempt->ticket))
         return;
     if (sim->plan.distant_zone && !writes) /* The last reads ask all owners, so none is local. */
         return;

@@ -2,6 +2,7 @@
 #include "replies.h"
 #include "counts.h"
 #include "deliveries.h"
+#include "exemptions.h"
 #include "read_quorum.h"
 #include "ttl.h"
 #include "session_time.h"
@@ -66,16 +67,22 @@ static unsigned s_permitted (const sim_t *sim, const call_t *attempt)
         permitted |= BIT (UNAVAILABLE);
     if (op == OP_INSPECT)
         permitted |= BIT (UNAVAILABLE); /* before the node has a ring */
-    bool write = history_is_write (op);
-    if (write)
+    if (history_is_write (op))
         permitted |= BIT (UNKNOWN) | BIT (UNAVAILABLE);
     if (attempt->shop_write > 0 && sim->shop[attempt->key].writes[attempt->shop_write - 1].replace)
         permitted |= BIT (CHANGED);
     if (op == OP_PUT)
         permitted |= BIT (TOO_MANY_SIBLINGS);
-    if (write && op != OP_DELETE && excuses_full_disk (sim, attempt->sent_us))
-        permitted |= BIT (READ_ONLY);
     return permitted;
+}
+
+/*  Returns true if a full, broken or damaged disk explains the status. */
+static bool s_blames_disk (sim_t *sim, const call_t *attempt, status_t status)
+{
+    if (status == STATUS_INTERNAL)
+        return attempt->bad_disk || excuses_bad_disk (sim, attempt->key, attempt->sent_us);
+    return status == STATUS_READ_ONLY && history_is_write (attempt->op) &&
+           attempt->op != OP_DELETE && excuses_full_disk (sim, attempt->sent_us);
 }
 
 /*  A first try that arrives after its own resend may find that value removed. */
@@ -189,22 +196,23 @@ static void s_judge_status (sim_t *sim, uint32_t index, bytes_t frame, status_t 
     if (attempt->late && (status == STATUS_OK || status == STATUS_UNKNOWN))
         sim_fail (sim, "past-until", "attempt %u, a %s, was read after its time and answered %s",
                   index + 1, op, status_name (status));
-    if (status == STATUS_INTERNAL
-            ? !attempt->bad_disk && !excuses_bad_disk (sim, attempt->key, attempt->sent_us)
-            : !(s_permitted (sim, attempt) >> status & 1) && !s_was_overtaken (sim, attempt, frame))
+    if (!(s_permitted (sim, attempt) >> status & 1) &&
+        !exemptions_apply (sim, EXEMPT_BAD_DISK, s_blames_disk (sim, attempt, status)) &&
+        (status == STATUS_INTERNAL || !s_was_overtaken (sim, attempt, frame)))
         sim_fail (sim, "contract", "attempt %u, a %s, was answered %s", index + 1, op,
                   status_name (status));
     unsigned failures =
         BIT (UNKNOWN) | BIT (TIMEOUT) | BIT (UNAVAILABLE) | BIT (OVERLOADED) | BIT (INTERNAL);
     if (settings->in_flight_count < 100)
         failures &= ~BIT (OVERLOADED);
-    if (status == STATUS_UNKNOWN && repeated_mints_refused (sim, attempt))
-        failures &= ~BIT (UNKNOWN);
     /* A change of n alone fails no request. It may make a ticket void. */
-    bool resizes =
-        sim->plan.first_n > 0 && !sim->healed && !attempt->ticket && attempt->op != OP_REPLICAS;
+    bool resizes = scenario_calm (&sim->plan) && sim->plan.first_n > 0 && !sim->healed &&
+                   attempt->op != OP_REPLICAS &&
+                   !exemptions_apply (sim, EXEMPT_VOID_TICKET, attempt->ticket);
     if (scenario_calm (&sim->plan) && sim->plan.reconfigs_count == resizes &&
-        (failures >> status & 1))
+        (failures >> status & 1) &&
+        !exemptions_apply (sim, EXEMPT_REFUSED_REPEAT,
+                           status == STATUS_UNKNOWN && repeated_mints_refused (sim, attempt)))
         sim_fail (sim, "calm", "attempt %u, a %s, was answered %s, and nothing had gone wrong",
                   index + 1, op, status_name (status));
 }
@@ -251,12 +259,15 @@ static void s_judge_fresh (sim_t *sim, uint32_t index, bytes_t context, const ui
     const call_t *attempt = &history->attempts[index];
     for (uint32_t i = 0; i < history->changes_count; i++) {
         const past_write_t *change = &history->changes[i];
-        if (!history_reads (attempt, change) || !history_is_promised (change) ||
-            change->unnoticed || change->acked_us >= attempt->sent_us || !change->strict ||
+        if (!history_reads (attempt, change) || change->acked_us >= attempt->sent_us ||
+            exemptions_of_change (sim, change) ||
+            exemptions_of_unnoticed (sim, change->unnoticed) ||
+            exemptions_apply (sim, EXEMPT_WEAK_QUORUM, !change->strict) ||
             !read_quorum_overlaps (sim, attempt, change))
             continue;
-        if (!change->remove && !set_has (values, i) && !set_has (history->touched, i) &&
-            !ttl_may_lack (sim, attempt, change))
+        if (!change->remove && !exemptions_of_replaced (sim, i) &&
+            !exemptions_apply (sim, EXEMPT_EXPIRED, ttl_may_lack (sim, attempt, change)) &&
+            !set_has (values, i))
             sim_fail (sim,
                       change->ttl_s > 0 ? "ended"
                       : attempt->strict ? "stale-read"
@@ -269,8 +280,8 @@ static void s_judge_fresh (sim_t *sim, uint32_t index, bytes_t context, const ui
         for (uint32_t e = 0; e < history->changes_count; e++) {
             if (!set_has (change->shown, e) || !set_has (values, e))
                 continue;
-            const char *checker =
-                twins_checker (twins_comeback (sim, &history->changes[e], change), "stale-read");
+            const char *checker = twins_checker (
+                sim, twins_comeback (sim, &history->changes[e], change), "stale-read");
             if (checker)
                 sim_fail (sim, checker,
                           "attempt %u, a strict get of key-%u, shows put %u, which the "
@@ -285,12 +296,15 @@ static void s_judge_floor (sim_t *sim, uint32_t index, const get_reply_t *got,
 {
     const history_t *history = &sim->history;
     const call_t *attempt = &history->attempts[index];
-    if (!attempt->floor || (HAS (get_reply, got, stale) && got->stale))
+    if (!attempt->floor ||
+        exemptions_apply (sim, EXEMPT_STALE_REPLY, HAS (get_reply, got, stale) && got->stale))
         return;
     for (uint32_t e = 0; e < history->changes_count; e++)
         if (set_has (attempt->floor, e) && history_reads (attempt, &history->changes[e]) &&
-            !history->changes[e].remove && !set_has (values, e) && !set_has (history->touched, e) &&
-            !ttl_may_lack (sim, attempt, &history->changes[e]))
+            !history->changes[e].remove && !exemptions_of_replaced (sim, e) &&
+            !exemptions_apply (sim, EXEMPT_EXPIRED,
+                               ttl_may_lack (sim, attempt, &history->changes[e])) &&
+            !set_has (values, e))
             sim_fail (
                 sim, "floor",
                 "attempt %u, a get of key-%u, misses put %u, which its floor covers, and is not "
@@ -340,7 +354,7 @@ static void s_judge_owners (sim_t *sim, uint32_t index, uint32_t owners, uint32_
     uint64_t half_us = sim->plan.settings.timeout_ms * UINT64_C (500);
     bool late = history_is_write (attempt->op) && sim->now_us - attempt->sent_us >= half_us &&
                 repeated_mints_search_us (sim, attempt) >= half_us / 2;
-    if (owners < 2 && !late)
+    if (!exemptions_apply (sim, EXEMPT_SEARCH_FOR_HOME, late) && owners < 2)
         sim_fail (sim, "owners-first",
                   "attempt %u needs %u answers, and has only %u of owners, although another node "
                   "reaches them",
@@ -364,7 +378,7 @@ static void s_judge_explained (sim_t *sim, uint32_t index, status_t status, cons
         sim_fail (sim, "not-found",
                   "attempt %u, a get with r=%u, was answered not_found, and %u owners said so",
                   index + 1, attempt->r, owners);
-    if (attempt->fields && owners == 0 && !got->stale)
+    if (attempt->fields && !exemptions_apply (sim, EXEMPT_STALE_REPLY, got->stale) && owners == 0)
         sim_fail (sim, "whole-cart",
                   "attempt %u, a get of all fields, was answered by fallbacks alone, and is not "
                   "called stale",
@@ -382,7 +396,7 @@ static void s_judge_values (sim_t *sim, uint32_t index, status_t status, const g
     bool whole = attempt->strict || status == STATUS_NOT_FOUND; /* only owners can say so */
     if (whole || attempt->floor)
         history_touch (&sim->history);
-    if (whole)
+    if (!exemptions_apply (sim, EXEMPT_WEAK_QUORUM, !whole))
         s_judge_fresh (sim, index, got->context, values);
     s_judge_floor (sim, index, got, values);
     if (sim->plan.expires) {

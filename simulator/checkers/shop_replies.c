@@ -5,6 +5,7 @@
 #include "core/hash.h"
 #include "blind_writes.h"
 #include "excuses.h"
+#include "exemptions.h"
 #include "one_server.h"
 #include "twins.h"
 #include "simulator/clocks.h"
@@ -150,7 +151,9 @@ static expiry_verdict_t s_weigh_expiries (const sim_t *sim, const shop_key_t *ke
                      other->key_end.at_ms <= sim->wall_ms + sim->now_us / 1000;
     }
     /* The key had expired, but the write's home still had a later expiry time, now past too. */
-    return best == EXPIRY_EARLIER && inherited ? EXPIRY_EXPLAINS : best;
+    return best == EXPIRY_EARLIER && exemptions_apply (sim, EXEMPT_INHERITED_EXPIRY, inherited)
+               ? EXPIRY_EXPLAINS
+               : best;
 }
 
 /*  Whether the write's context may be older than the plan of a fold that was carried out before the
@@ -191,11 +194,14 @@ static void s_require_item (sim_t *sim, const shop_read_t *read, unsigned number
         (read->basis.covered.of[field] >> number & 1) || s_may_be_removed (sim, key, number, field))
         return;
     bool at_rest = attempt->client == sim->plan.clients_count;
-    if (!at_rest && (write->adds >> field & 1) && s_awaits_share (key, read, number, field))
+    if (!at_rest && (write->adds >> field & 1) &&
+        exemptions_apply (sim, EXEMPT_REPLY_CONTEXT, s_awaits_share (key, read, number, field)))
         return;
     expiry_verdict_t verdict = s_weigh_expiries (sim, key, number, field);
-    if (verdict == EXPIRY_EXPLAINS ||
-        (verdict == EXPIRY_WRONG_CLOCK && excuses_misled (sim, key->writes[0].sent_us)))
+    if (exemptions_apply (sim, EXEMPT_EXPIRED, verdict == EXPIRY_EXPLAINS) ||
+        (verdict == EXPIRY_WRONG_CLOCK &&
+         exemptions_apply (sim, EXEMPT_FEW_RIGHT_CLOCKS,
+                           excuses_misled (sim, key->writes[0].sent_us))))
         return;
     if (verdict != EXPIRY_UNRELATED)
         checker = s_faults[verdict];
@@ -213,7 +219,10 @@ static const char *s_back (const sim_t *sim, const shop_write_t *old, const shop
 {
     checker = write->replace ? "replaced" : checker;
     if (old->adds >> field & 1)
-        return s_may_miss_fold (sim, write) ? NULL : checker != NULL ? checker : "reset";
+        return exemptions_apply (sim, EXEMPT_CONTEXT_BEFORE_FOLD, s_may_miss_fold (sim, write))
+                   ? NULL
+               : checker != NULL ? checker
+                                 : "reset";
     comeback_t comeback = {.doubled = old->mints > 1,
                            .latest = sim->history.latest && field == 0,
                            .field = field,
@@ -222,7 +231,7 @@ static const char *s_back (const sim_t *sim, const shop_write_t *old, const shop
                            .witnessed = twins_witnessed (old->id[0], write->basis.context, old->id),
                            .removed_us = write->sent_us,
                            .deleted = !(write->puts >> field & 1)};
-    return twins_checker (comeback, checker != NULL ? checker : "stays-deleted");
+    return twins_checker (sim, comeback, checker != NULL ? checker : "stays-deleted");
 }
 
 /*  The reply must show what the write has done to the field. `checker` NULL: that of the item. */
@@ -255,8 +264,12 @@ static void s_judge (sim_t *sim, const shop_read_t *read, bool sure)
         seen |= read->basis.shown.of[field];
     for (unsigned i = 0; i < key->count; i++) {
         const shop_write_t *write = &key->writes[i];
+        bool promised =
+            !(write->acked_us == 0 && s_is_void (write)) &&
+            !exemptions_of_write (sim, write->acked_us, write->forfeit, (locality_t){.each = true});
         bool due =
-            at_rest ? write->acked_us > 0 : sure && shop_history_precedes (write, attempt->sent_us);
+            promised && (at_rest || (sure && write->acked_us < attempt->sent_us &&
+                                     !exemptions_apply (sim, EXEMPT_WEAK_QUORUM, !write->strict)));
         for (unsigned field = 0; field < NAMES_FIELDS && !write->forfeit; field++) {
             if ((read->fields >> field & 1) && due)
                 s_require (sim, read, i, field, NULL);
@@ -316,7 +329,9 @@ void shop_replies_read (sim_t *sim, uint32_t index, status_t status, const get_r
     const call_t *attempt = &sim->history.attempts[index];
     shop_key_t *key = &sim->shop[attempt->key];
     bool all = attempt->fields || (attempt->op == OP_TTL && attempt->field == 0);
-    bool sure = shop_history_is_sure (key, attempt->strict, attempt->sent_us);
+    bool sure = !exemptions_apply (sim, EXEMPT_WEAK_QUORUM, !attempt->strict) &&
+                !exemptions_of_unnoticed (
+                    sim, shop_history_is_sure (key, true, attempt->sent_us) ? 0 : key->unnoticed);
     shop_read_t read = {
         .attempt = index,
         .fields = all ? SHOP_ALL : 1u << attempt->field,

@@ -4,6 +4,7 @@
 #include "actors/replica/replica_state.h"
 #include "core/key/key_expiry.h"
 #include "core/key/counter_fold.h"
+#include "exemptions.h"
 #include "inventory.h"
 #include "membership.h"
 #include "simulator/shop_history.h"
@@ -162,7 +163,8 @@ void shop_space_check (sim_t *sim)
             search.records = &((const replica_t *) node->actors[ROLE_REPLICA].core)->records;
             store_scan (node->store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_look, &search);
         }
-        if (search.what == NULL || inventory_damaged_header (sim))
+        if (search.what == NULL ||
+            exemptions_apply (sim, EXEMPT_DAMAGED_RECORD, inventory_damaged_header (sim)))
             return;
         if (sim->now_us > began_us + WAIT_US) {
             sim_fail (sim, search.checker, "key-%u keeps %s, with all members up", search.key,

@@ -6,6 +6,7 @@
 #include "core/hash.h"
 #include "core/key/object.h"
 #include "core/ring.h"
+#include "exemptions.h"
 #include "messages/memory.h"
 #include "simulator/names.h"
 #include "slot_table.h"
@@ -162,7 +163,7 @@ static bool s_covers (sim_t *sim, const node_t *node, uint32_t key, const contex
 {
     char text[32];
     object_t object;
-    bool flushed = sim->plan.settings.durability == DURABILITY_BATCH;
+    bool flushed = !exemptions_of_durability (sim);
     store_t *disk = flushed ? memory_store_backup (node->store) : NULL;
     bool has = inventory_load (sim, disk ? disk : node->store, names_key (key, text, sizeof text),
                                INVENTORY_OWN, &object) &&
@@ -178,8 +179,9 @@ static void s_check_dual (sim_t *sim, const node_t *self, const held_promise_t *
         &self->view.slots[(size_t) slot_table_partition (sim, held->key) * sim->plan.settings.n +
                           held->slot];
     const node_t *taker = slot_table_node (sim, held->pending);
-    if (!taker || row->pending != held->pending || taker->lost || taker->unclean ||
-        taker->standing >= STANDING_DEAD)
+    if (!taker || row->pending != held->pending ||
+        exemptions_apply (sim, EXEMPT_LOST_COPY,
+                          taker->lost || taker->unclean || taker->standing >= STANDING_DEAD))
         return;
     if (!s_covers (sim, taker, held->key, &held->covered))
         sim_fail (sim, "dual",
@@ -251,7 +253,7 @@ void slot_acks_lost (sim_t *sim, const node_t *self)
 static void s_check_slot (sim_t *sim, const slot_t *row)
 {
     node_t *owner = slot_table_node (sim, row->owner);
-    if (owner && owner->standing == STANDING_REMOVED)
+    if (owner && exemptions_apply (sim, EXEMPT_VACANT_SLOT, owner->standing == STANDING_REMOVED))
         return; /* the slot is vacant, even if no member is left to take it */
     for (uint32_t key = 0; owner && key < sim->plan.keys_count && !sim->failed; key++) {
         context_t *given = s_given (sim, row->slot, key);
@@ -276,7 +278,8 @@ void slot_acks_pass (sim_t *sim, const slot_t *former, const slot_t *now)
     const node_t *taker = slot_table_node (sim, now->owner);
     if (former->owner == now->owner)
         return;
-    if (!taker || now->force != former->force || taker->lost || taker->unclean)
+    if (!taker || now->force != former->force ||
+        exemptions_apply (sim, EXEMPT_LOST_COPY, taker->lost || taker->unclean))
         s_release (sim, now->partition, now->slot);
     else
         s_check_slot (sim, now);

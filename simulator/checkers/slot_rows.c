@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "core/ring.h"
+#include "exemptions.h"
 #include "messages/memory.h"
 #include "open_regions.h"
 #include "slot_acks.h"
@@ -199,7 +200,9 @@ static void s_check_writer (sim_t *sim, const node_t *writer, uint64_t cluster,
         return;
     const slot_t *known = &writer->view.slots[slot_table_place (sim, row)];
     before = s_is_rival (sim, before, row) ? known : before;
-    const char *why = s_leaps (writer, before, row) ? NULL : s_objection (sim, writer, before, row);
+    const char *why = exemptions_apply (sim, EXEMPT_SLOT_TAKEN_BACK, s_leaps (writer, before, row))
+                          ? NULL
+                          : s_objection (sim, writer, before, row);
     if (why)
         sim_fail (sim, "row-writer",
                   "node%zu writes version %d of slot %u of partition %u, after version %d, and %s",
@@ -246,7 +249,8 @@ void slot_rows_told (sim_t *sim, const node_t *self, uint64_t cluster, const slo
     for (size_t i = 0; i < rows->count && !sim->failed; i++) {
         const slot_t *row = &rows->items[i];
         row_version_t *entry = slot_table_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
-        if (!slot_table_fit (sim, row) || slot_rows_are_void (self))
+        if (!slot_table_fit (sim, row) ||
+            exemptions_apply (sim, EXEMPT_OLD_ROWS, slot_rows_are_void (self)))
             continue;
         if (entry && entry->lost && !entry->kept && !s_same (&entry->row, row)) {
             entry->cluster = 0; /* only its writer had it, and writes another after the loss */

@@ -3,6 +3,7 @@
 
 #include "actors/coordinator/coordinator_state.h"
 #include "core/hash.h"
+#include "exemptions.h"
 #include "simulator/names.h"
 #include "slot_table.h"
 #include "core/voters.h"
@@ -101,7 +102,8 @@ static bool s_is_steady (const sim_t *sim)
 void stages_written (sim_t *sim, const slot_t *row)
 {
     const slot_t *rows = &sim->observed.now[(size_t) row->partition * sim->plan.settings.n];
-    if (!row_changes (row) || sim->plan.first_n == 0 || !s_is_steady (sim))
+    if (!row_changes (row) || sim->plan.first_n == 0 ||
+        exemptions_apply (sim, EXEMPT_LOST_COPY, !s_is_steady (sim)))
         return;
     for (uint8_t slot = 0; slot < sim->plan.settings.n; slot++)
         if (slot != row->slot && rows[slot].region == row->region && row_changes (&rows[slot]))

@@ -9,6 +9,7 @@
 #include "core/hash.h"
 #include "core/key/object.h"
 #include "core/ring.h"
+#include "exemptions.h"
 #include "messages/memory.h"
 #include "store/record.h"
 #include "simulator/names.h"
@@ -63,7 +64,8 @@ static void s_check_twins (sim_t *sim, size_t node, bytes_t state)
             if (a.size == 0 || !bytes_equal (a, b) || (flags & (SIBLING_DAMAGED | SIBLING_DELETED)))
                 continue;
             uint32_t put = history_put (&sim->history, object.siblings.items[i].value);
-            if (put == NO_CHANGE || !s_may_have_twins (sim, put))
+            if (put == NO_CHANGE ||
+                !exemptions_apply (sim, EXEMPT_TWO_MINTERS, s_may_have_twins (sim, put)))
                 sim_fail (sim, "twins", "node%zu holds two versions that the put_id of put %d made",
                           node + 1, (int) put);
         }
@@ -133,9 +135,11 @@ static void s_check_key (copies_t *copies, size_t first, size_t count)
     int size = (int) (items->key.size - RECORD_KEY_PREFIX_BYTES);
     const char *name = (const char *) items->key.data + RECORD_KEY_PREFIX_BYTES;
     size_t owners = 0;
+    bool damaged = false;
     for (size_t i = 0; i < count; i++)
-        if (items[i].damaged)
-            return;
+        damaged |= items[i].damaged;
+    if (exemptions_apply (sim, EXEMPT_DAMAGED_RECORD, damaged))
+        return;
     for (uint32_t s = 0; s < sim->plan.settings.n; s++) {
         const node_t *owner = slot_table_owner (sim, partition, s);
         bool holds = false;
@@ -200,6 +204,7 @@ void stores_await_equal (sim_t *sim)
 /* ---- purges ---- */
 
 typedef struct {
+    const sim_t *sim;
     uint64_t time_us; /* since 1970, when the wait began */
     bool brief;       /* Only keys count that have expired by then, and brief tombstones. */
     uint32_t count;   /* of tombstones */
@@ -229,7 +234,9 @@ static bool s_find_tombstone (void *argument, bytes_t key, bytes_t value)
     tombstones_left_t *left = argument;
     stored_t record;
     if (record_decode (value, &record, NULL) == 0 && s_must_go (left, &record) &&
-        key.size > RECORD_KEY_PREFIX_BYTES && !s_has_ballot (record.object, left->time_us)) {
+        key.size > RECORD_KEY_PREFIX_BYTES &&
+        !exemptions_apply (left->sim, EXEMPT_FUTURE_PROMISE,
+                           s_has_ballot (record.object, left->time_us))) {
         left->count++;
         snprintf (left->name, sizeof left->name, "%.*s", (int) (key.size - RECORD_KEY_PREFIX_BYTES),
                   (const char *) key.data + RECORD_KEY_PREFIX_BYTES);
@@ -247,12 +254,13 @@ void stores_await_purged (sim_t *sim)
         return;
     for (;;) {
         size_t node = 0;
-        tombstones_left_t left = {.time_us = time_us, .brief = sim->plan.short_lived};
+        tombstones_left_t left = {.sim = sim, .time_us = time_us, .brief = sim->plan.short_lived};
         for (; node < sim->plan.nodes_count && left.count == 0; node++)
             store_scan (sim->nodes[node].store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0,
                         s_find_tombstone, &left);
         /* A damaged tombstone cannot be purged. */
-        if (left.count == 0 || sim->failed || inventory_damaged_header (sim))
+        if (left.count == 0 || sim->failed ||
+            exemptions_apply (sim, EXEMPT_DAMAGED_RECORD, inventory_damaged_header (sim)))
             return;
         if (sim->now_us > until_us) {
             sim_fail (sim, "purged",
@@ -299,7 +307,8 @@ static unsigned s_stands_for (sim_t *sim, uint32_t partition, const node_t *node
         if (!owner)
             vacant = 1u << s;
     }
-    bool unaware = (node->standing == STANDING_REMOVED && node->up) ||
+    bool unaware = exemptions_apply (sim, EXEMPT_REMOVED_NODE,
+                                     node->standing == STANDING_REMOVED && node->up) ||
                    split_brain_lasts (&sim->operator.split_brain);
     return unaware ? (1u << sim->plan.settings.n) - 1 : vacant;
 }
@@ -341,8 +350,8 @@ void stores_check_durable (sim_t *sim, const call_t *attempt)
     stored_slots_t stored;
     uint32_t owners = 0, copies = 0, holding = 0;
     history_touch (&sim->history);
-    if (sim->plan.settings.durability != DURABILITY_BATCH || change->remove ||
-        set_has (sim->history.touched, index) || ttl_is_gone (sim, change))
+    if (change->remove || exemptions_of_durability (sim) || exemptions_of_replaced (sim, index) ||
+        ttl_is_gone (sim, change))
         return;
     s_find_stored_slots (sim, change, &stored);
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {

@@ -5,6 +5,7 @@
 
 #include "core/hash.h"
 #include "core/key/witness.h"
+#include "exemptions.h"
 #include "inventory.h"
 #include "last_write_wins.h"
 #include "simulator/names.h"
@@ -89,14 +90,16 @@ comeback_t twins_comeback (const sim_t *sim, const past_write_t *put, const past
                         .deleted = by->remove};
 }
 
-const char *twins_checker (comeback_t comeback, const char *usual)
+const char *twins_checker (const sim_t *sim, comeback_t comeback, const char *usual)
 {
     if (!comeback.doubled)
         return usual;
     last_ok_t ok = comeback.ok;
     bool early = ok.tried_us != comeback.tried_us || ok.acked_us > comeback.removed_us;
     bool missed = !(comeback.witnessed >> comeback.field & 1);
-    if (comeback.latest || (missed && (early || (ok.witnessed >> comeback.field & 1))))
+    if (exemptions_apply (sim, EXEMPT_LATEST_TWIN, comeback.latest) ||
+        exemptions_apply (sim, EXEMPT_TWIN_WITHOUT_WITNESS,
+                          missed && (early || (ok.witnessed >> comeback.field & 1))))
         return NULL;
     return comeback.deleted ? "resurrection-by-twin" : "false-siblings-by-twin";
 }

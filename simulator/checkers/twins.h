@@ -42,6 +42,6 @@ typedef struct {
 comeback_t twins_comeback (const sim_t *sim, const past_write_t *put, const past_write_t *by);
 
 /*  Returns NULL if the value may stay, or else its checker: `usual`, unless it may be a twin. */
-const char *twins_checker (comeback_t comeback, const char *usual);
+const char *twins_checker (const sim_t *sim, comeback_t comeback, const char *usual);
 
 #endif

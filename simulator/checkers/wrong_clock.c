@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "actors/coordinator/coordinator_state.h"
+#include "exemptions.h"
 #include "simulator/clocks.h"
 
 #define UNTIMED_MS 5000
@@ -70,7 +71,9 @@ void wrong_clock_check (sim_t *sim, const node_t *node)
 {
     const coordinator_t *coordinator = node->actors[ROLE_COORDINATOR].core;
     int64_t error_ms = s_error_ms (sim, coordinator);
-    if (llabs (error_ms) > s_allowed_ms (sim, node))
+    int64_t allowed_ms = s_allowed_ms (sim, node);
+    if (!exemptions_apply (sim, EXEMPT_FEW_RIGHT_CLOCKS, allowed_ms == INT64_MAX) &&
+        llabs (error_ms) > allowed_ms)
         sim_fail (sim, "cluster-time",
                   "node%zu goes by a time that is %lld ms off, although most clocks are right",
                   node->index + 1, (long long) error_ms);

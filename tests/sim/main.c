@@ -220,6 +220,8 @@ int main (int argc, char **argv)
     else
         s_run_seeds (&options, &totals);
     runner_print_counts (&totals);
+    if (options.search)
+        search_print_exemptions (&totals);
     bool met = !options.search || search_judge_measures (&totals);
     printf ("sim: %" PRIu64 " seeds, %" PRIu64 " failed, %" PRIu64 " operations, ", totals.seeds,
             totals.failed, totals.score.operations);

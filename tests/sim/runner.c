@@ -59,6 +59,7 @@ void runner_add (totals_t *sum, const totals_t *part)
     sum->failed += part->failed;
     sum->redis += part->redis;
     s_add (&sum->score, &part->score);
+    exemptions_add (&sum->exemptions, &part->exemptions);
     for (size_t i = 0; i < MEASURES_MAX_COUNT; i++) {
         sum->taken[i] += part->taken[i];
         sum->missed[i] += part->missed[i];
@@ -203,6 +204,7 @@ void runner_run (run_t run, const options_t *options, totals_t *totals)
         s_print_plan (run, first);
     sim_run (first);
     s_add (&totals->score, &first->score);
+    exemptions_add (&totals->exemptions, first->exemptions);
     totals->redis += first->plan.redis_types && !scenario_calm (&first->plan);
     if (s_runs_twice (options, totals))
         s_run_again (run, first, options, totals);

@@ -4,6 +4,7 @@
 
 #include <time.h>
 
+#include "simulator/checkers/exemptions.h"
 #include "simulator/sim_state.h"
 #include "simulator/stories.h"
 
@@ -51,6 +52,7 @@ typedef struct {
     uint64_t failed;
     uint64_t redis; /* runs in which Redis clients of all types have met drawn faults */
     score_t score;
+    exemptions_t exemptions;
     uint64_t taken[MEASURES_MAX_COUNT];  /* by measure: the runs that took it, ... */
     uint64_t missed[MEASURES_MAX_COUNT]; /* ... and those that missed it */
     known_failure_t known[KNOWN_COUNT];

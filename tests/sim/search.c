@@ -123,6 +123,15 @@ void search_run (const options_t *options, totals_t *totals)
     munmap (self.jobs, bytes);
 }
 
+void search_print_exemptions (const totals_t *totals)
+{
+    for (int i = 0; i < EXEMPTIONS_COUNT; i++) {
+        char line[160];
+        exemptions_describe (&totals->exemptions, (exemption_t) i, line, sizeof line);
+        puts (line);
+    }
+}
+
 bool search_judge_measures (const totals_t *totals)
 {
     bool met = true;

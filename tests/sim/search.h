@@ -10,6 +10,8 @@
 
 void search_run (const options_t *options, totals_t *totals);
 
+/*  Prints how often each exemption has applied. */
+void search_print_exemptions (const totals_t *totals);
 /*  Prints the share of each measure that was taken. Returns false if one is above its max. */
 bool search_judge_measures (const totals_t *totals);
 

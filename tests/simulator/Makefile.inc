@@ -4,5 +4,6 @@ unit_tests += %D%/unit
 %C%_unit_SOURCES = \
 	%D%/test_bottleneck.c \
 	%D%/test_checker_class.c \
+	%D%/test_exemptions.c \
 	%D%/test_stories.c
 %C%_unit_LDADD = libsimulator.a $(LDADD)

@@ -4,12 +4,14 @@
 Each checker of the code is in the table of docs/internals/simulation.md. Each one of that table is in the code, and has
 a broken build in tests/sim/broken/. Each story is in the other table there, and a broken build names only those.
 The page has the measures of simulator/checker_class.c, and none of them ends a run.
+Its table of exemptions has the names of simulator/checkers/exemptions.h, and a checker asks for each of them.
 """
 import re
 from pathlib import Path
 
 PAGE = Path("docs/internals/simulation.md")
 CLASSES = "simulator/checker_class.c"
+EXEMPTIONS = "simulator/checkers/exemptions.h"
 
 
 def table(head: str) -> set[str]:
@@ -30,12 +32,16 @@ def main() -> None:
     drawn = found(r'\{"([a-z-]+)", \d+, ', "simulator/stories.c")
     failing = found(r'_fail \(\s*\w+,\s*"([a-z-]+)",', *code)
     measures = found(r'\{"([a-z-]+)", \d+\}', CLASSES)
+    counted = found(r'X \(\w+, "([a-z-]+)"', EXEMPTIONS)
+    asked = {name.lower().replace("_", "-") for name in found(r"\bEXEMPT_(\w+)", *code)}
     for names, fault in (
             (checkers - proven, "the checker {} has no broken build"),
             (checkers - found(r'"([a-z-]+)"', *code), "the checker {} is not in the code"),
             ((proven | failing | found(r'"([a-z-]+)",', CLASSES)) - checkers, f"{PAGE} lacks the checker {{}}"),
             (measures ^ table("| measure |"), f"{PAGE} and {CLASSES} differ in the measure {{}}"),
             (measures & failing, "{} is a measure, so it needs sim_measure in place of sim_fail"),
+            (counted ^ table("| exemption |"), f"{PAGE} and {EXEMPTIONS} differ in the exemption {{}}"),
+            (counted - asked, "no checker asks for the exemption {}"),
             (drawn - stories, f"{PAGE} lacks the story {{}}"),
             ((stories | found(r"(?m)^story: (\S+)", patches)) - drawn, "there is no story {}")):
         for name in sorted(names):
