@@ -21,6 +21,16 @@ SITE = Path(os.environ["CARTWHEEL_BUILD"], "site").resolve()
 #  by the words of a search: its first result, which has two links, to the page and to the section
 SEARCHES = {"HINCRBYFLOAT": "docs/redis/redis.html#commands",
             "refused malformed gossip": "docs/reference/log-messages.html#connections",
+            "ACL": "docs/operate/security.html#users",
+            "requirepass": "docs/operate/security.html#gateways",
+            "SSL": "docs/operate/security.html#tls-ssl",
+            "mTLS": "docs/operate/security.html#tls-ssl",
+            "PITR": "docs/operate/continuous-backup.html",
+            "performance tuning": "docs/operate/operations.html#performance-tuning",
+            "monitoring alerts": "docs/operate/operations.html#monitoring-and-alerts",
+            "high availability": "docs/operate/regions.html",
+            "data center": "docs/operate/regions.html",
+            "switchover": "docs/operate/regions.html#planned-switchover",
             "store/cache": "docs/reference/settings.html#storecache"}
 PAGES = ["index.html", "docs/benchmarks.html", "docs/reference/commands.html#cartwheel-put", "docs/reference/settings.html#storecache",
          "docs/reference/c.html#cw_get", "docs/reference/python.html#clientset", "docs/reference/node.html#clientget"]

@@ -4,7 +4,8 @@
  *  worker into search_index.js.
  *
  *  The theme ranks one word in a heading above all words in a text, which hides a pasted error.
- *  Here a section with the whole phrase comes first, and then those with most of its words.
+ *  Here a section with the whole phrase comes first, and then those with most of its words. A page
+ *  with the phrase in its title ranks like a section with the phrase in its heading.
  */
 /* global __index, __worker */
 'use strict';
@@ -15,11 +16,11 @@ const RANK_STEP = 1e6; // above any score of the theme
  *  @param {{location: string, title: string, text: string, score: number, terms: Record<string, boolean>}} result
  *  @param {string} phrase */
 function rank(result, phrase) {
-    if (!result.location.includes('#'))
+    const inTitle = result.title.replace(/<[^>]*>/g, '').toLowerCase().includes(phrase);
+    if (!result.location.includes('#') && !inTitle)
         return; // a whole page, which has the text of all its sections
     const text = result.text.replace(/<[^>]*>/g, '').replace(/\s+/g, ' ');
     const start = text.toLowerCase().indexOf(phrase), end = start + phrase.length;
-    const inTitle = result.title.replace(/<[^>]*>/g, '').toLowerCase().includes(phrase);
     const words = Object.values(result.terms).filter(Boolean).length;
     result.score += RANK_STEP * (words + (inTitle ? 200 : start >= 0 ? 100 : 0));
     if (start > 0 && !inTitle)
