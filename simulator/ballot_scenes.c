@@ -482,30 +482,57 @@ bool ballot_scenes_same_context (scenario_t *plan)
     return true;
 }
 
-static void s_play_renewal (sim_t *sim)
+/*  Keeps the node's writes from the others, until s_decide_beside ends. */
+static void s_isolate (sim_t *sim, node_t *slow)
 {
-    node_t *slow = scene_owner (sim, 0), *node = scene_owner (sim, 1);
-    request_t get = {0};
-    GIVE (request, &get, newest, true);
-    GIVE (request, &get, r, 3);
-    scene_ask (sim, node, OP_PUT, scene_value ("old"));
-    scene_pass (sim, 1);
     slow->holds = scene_is_state;
     slow->port_closed = true;
     scene_pass (sim, DOWN_S);
-    uint64_t sent_us = sim->now_us;
-    scene_ask (sim, slow, OP_PUT, scene_alone (scene_value ("plain")));
-    scene_ask (sim, node, OP_EXPIRE, scene_expiring ((request_t){0}, 3600));
+}
+
+/*  Makes a conditional write that misses the put of `value`, which `slow` has got at `sent_us`. */
+static void s_decide_beside (sim_t *sim, node_t *slow, const char *value, uint64_t sent_us)
+{
+    node_t *node = scene_owner (sim, 1);
+    request_t get = {0};
+    GIVE (request, &get, newest, true);
+    GIVE (request, &get, r, 3);
     const get_reply_t *seen = scene_decide (sim, node);
     scene_ask (sim, node, OP_PUT, scene_value_if ("decided", seen));
-    scene_reach (sim,
-                 !scene_shows (seen, "plain") && sim->now_us - sent_us < BACKDATING_MS * 900ull,
-                 "a write has read a renewal, and not the put just before it");
+    scene_reach (sim, !scene_shows (seen, value) && sim->now_us - sent_us < BACKDATING_MS * 900ull,
+                 "a write has not read the put just before it");
     slow->holds = NULL;
     slow->port_closed = false;
     scene_pass (sim, DOWN_S);
-    if (!scene_shows (scene_ask (sim, node, OP_GET, get), "plain"))
+    if (!scene_shows (scene_ask (sim, node, OP_GET, get), value))
         sim_fail (sim, "one-redis", "a conditional write hides a put that it has not read");
+}
+
+static void s_play_renewal (sim_t *sim)
+{
+    node_t *slow = scene_owner (sim, 0), *node = scene_owner (sim, 1);
+    request_t renewal = scene_expiring ((request_t){0}, 3600);
+    scene_ask (sim, node, OP_PUT, scene_value ("old"));
+    scene_pass (sim, 1);
+    s_isolate (sim, slow);
+    uint64_t sent_us = sim->now_us;
+    scene_ask (sim, slow, OP_PUT, scene_alone (scene_value ("plain")));
+    scene_ask (sim, node, OP_EXPIRE, renewal);
+    s_decide_beside (sim, slow, "plain", sent_us);
+
+    /* A renewal overrides a short expiry time, which then passes just after the next put. */
+    const get_reply_t *seen = scene_decide (sim, node);
+    scene_ask (sim, node, OP_EXPIRE, renewal);
+    request_t shorten = scene_expiring (scene_after (seen), DOWN_S + 1);
+    GIVE (request, &shorten, if_unchanged, bytes_lend (seen->tag));
+    GIVE (request, &shorten, merge, true);
+    sent_us = sim->now_us + (DOWN_S + 1) * UINT64_C (1000000) - 200000;
+    scene_ask (sim, node, OP_WRITE, shorten);
+    s_isolate (sim, slow);
+    sim_pass (sim, sent_us, false);
+    scene_ask (sim, slow, OP_PUT, scene_alone (scene_value ("later")));
+    sim_pass (sim, sent_us + 400000, false);
+    s_decide_beside (sim, slow, "later", sent_us);
 }
 
 bool ballot_scenes_renewal (scenario_t *plan)

@@ -41,7 +41,8 @@ bool ballot_scenes_loser (scenario_t *plan);
 bool ballot_scenes_same_context (scenario_t *plan);
 
 /*  A conditional write has read a renewal, but not the plain put just before it. That put must be
- *  the newest value (`one-redis`). */
+ *  the newest value (`one-redis`), also if an expiry time that never held has passed between
+ *  them. */
 bool ballot_scenes_renewal (scenario_t *plan);
 
 /*  An increment with `merge` has read a value that its majority lacks. It must not be shown without

@@ -64,7 +64,18 @@ bool lookup_finds_nothing_to_renew (const operation_t *operation)
     bool vain = key_expiry_last (&found, NULL) <= operation->write.lookup.done_ms &&
                 !changes_are_in (&(changes_t){.ends = UINT64_MAX}, &found, operation->write.put_id);
     object_clear (&found);
-    return vain;
+    return vain || operation->write.lookup.overtaken;
+}
+
+void lookup_overtake (coordinator_t *self, const operation_t *resend)
+{
+    for (size_t i = 0; resend->write.repeats.may_have_twin && i < self->capacity; i++) {
+        operation_t *other = self->table[i];
+        if (other != NULL && other->phase == PHASE_LOOKUP &&
+            bytes_equal (other->write.put_id, resend->write.put_id) &&
+            bytes_equal (other->key, resend->key))
+            other->write.lookup.overtaken = true;
+    }
 }
 
 /*  Returns false if the last read of this slot may still be queued. */

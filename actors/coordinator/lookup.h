@@ -28,4 +28,9 @@ bool lookup_is_quorum (const operation_t *operation);
  *  it were slow, the outcome would be `unknown`. */
 bool lookup_finds_nothing_to_renew (const operation_t *operation);
 
+/*  Takes a renewal that finds no key. If it is a resend, its earlier tries that are still reading
+ *  find none either. It leaves no witness, so they would otherwise renew a key that is made after
+ *  its reply. */
+void lookup_overtake (coordinator_t *self, const operation_t *resend);
+
 #endif

@@ -30,6 +30,7 @@ typedef struct {
 /*  The read before a write (lookup.h). */
 typedef struct {
     bool required;             /* The write begins with the lookup. */
+    bool overtaken;            /* Another try of the renewal has found no key. */
     uint8_t need;              /* the largest r since the write began, because answers stay */
     uint16_t answers;          /* a bit for each slot */
     uint16_t awaited;          /* a bit for each slot with an unanswered read */

@@ -176,8 +176,9 @@ void put_answer_missing (coordinator_t *self, operation_t *operation, uint64_t n
     if (operation->catching_up)
         GIVE (write_reply, &missing, catching_up, true);
     REPLY_ORIGIN (self, write_reply, &missing, now_us);
-    if (lookup_is_quorum (operation))
+    if (lookup_is_quorum (operation)) {
+        lookup_overtake (self, operation);
         REPLY (self, operation, write_reply, &missing, STATUS_NOT_FOUND, effects);
-    else
+    } else
         put_answer_unread (self, operation, effects);
 }

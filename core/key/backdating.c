@@ -65,15 +65,30 @@ static uint64_t s_bound_hlc (const backdating_t *write, const object_t *base)
     return hlc;
 }
 
-/*  An expiry time that has passed would hide an earlier version. And an expiry version from before
- *  that time would renew what has expired. */
-static uint64_t s_expired_hlc (const backdating_t *write, const object_t *base)
+/*  Returns true if the expiry versions that the write has read leave a version of this time alive.
+ *  One of them may have passed all the same: writes that race do not remove each other's. */
+static bool s_survives (const backdating_t *write, key_expiries_t ends, uint64_t hlc)
 {
-    uint64_t hlc = 0;
+    size_t known = 0;
+    for (size_t i = 0; i < ends.count; i++)
+        if (lifetime_knows_expiry (write->context, ends.items[i]))
+            ends.items[known++] = ends.items[i];
+    ends.count = known;
+    return key_expiry_of (&ends, &(sibling_t){.hlc = hlc}) > write->time_ms;
+}
+
+/*  Raises `hlc` above the expiry times that have passed. Such a time would hide an earlier version.
+ *  And an expiry version from before that time would renew what has expired. */
+static uint64_t s_after_expiries (const backdating_t *write, const object_t *base, uint64_t hlc)
+{
     key_expiries_t ends;
     key_expiry_collect (base, &ends);
+    bool survives = s_survives (write, ends, hlc);
     for (size_t i = 0; i < base->siblings.count; i++) {
         const sibling_t *sibling = &base->siblings.items[i];
+        if (survives && sibling_is (sibling, KIND_EXPIRY) &&
+            lifetime_knows_expiry (write->context, sibling))
+            continue;
         uint64_t ends_ms = sibling_is (sibling, KIND_EXPIRY)  ? key_expiry_read (sibling)
                            : sibling_is (sibling, KINDS_LIVE) ? key_expiry_of (&ends, sibling)
                                                               : UINT64_MAX;
@@ -95,6 +110,6 @@ uint64_t backdating_expiry_hlc (uint64_t hlc, const context_t *context, const ob
 
 uint64_t backdating_hlc (const backdating_t *write, const object_t *base)
 {
-    return s_max (s_max (s_read_hlc (write, base), s_bound_hlc (write, base)),
-                  s_expired_hlc (write, base));
+    uint64_t hlc = s_max (s_read_hlc (write, base), s_bound_hlc (write, base));
+    return s_after_expiries (write, base, hlc);
 }

@@ -9,6 +9,7 @@
 #include "counter_mark.h"
 #include "field_index.h"
 #include "backdating.h"
+#include "witness.h"
 
 #define SCOPES_DOTS_MAX (1u << 22) /* in the scopes of one write, before they are trimmed */
 #define INSERTED_MAX 8u /* More new versions are sorted in, and not inserted one by one. */
@@ -123,6 +124,33 @@ bool changes_are_in (const changes_t *self, const object_t *object, bytes_t put_
     }
     bytes_map_clear (&names);
     return found;
+}
+
+/*  A renewal has no value, so its witness is only this dot in the key's context. */
+static dot_t s_renewal_witness (bytes_t put_id)
+{
+    bytes_t id = context_dot_as_id (s_end_id (put_id));
+    dot_t dot = witness_dot (id, (bytes_t){0});
+    bytes_clear (&id);
+    return dot;
+}
+
+void changes_witness_renewal (object_t *result, bytes_t put_id)
+{
+    if (result->context.vv.count < LIMIT_IDLE_COUNT) /* The rest is for the witnesses of values. */
+        context_add (&result->context, s_renewal_witness (put_id));
+}
+
+bool changes_were_in (const changes_t *self, const object_t *object, bytes_t put_id)
+{
+    if (self->edits.count == 0)
+        return context_covers (&object->context, s_renewal_witness (put_id));
+    for (size_t i = 0; i < self->edits.count; i++) {
+        const edit_t *edit = &self->edits.items[i];
+        if (edit->kind == EDIT_PUT && !witness_is_removed (object, put_id, edit->field))
+            return false;
+    }
+    return changes_has (self, EDIT_PUT);
 }
 
 /* ---- what goes ---- */

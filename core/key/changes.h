@@ -25,6 +25,11 @@ bool changes_delete_key (const changes_t *self);
 bool changes_made (const sibling_t *sibling, bytes_t put_id);
 /*  Whether the object has such a version of these changes. A put_id may serve other fields too. */
 bool changes_are_in (const changes_t *self, const object_t *object, bytes_t put_id);
+/*  Whether witnesses show that another try of these changes was stored, although its versions may
+ *  be gone. A further try would only set its expiry time again, on the values of later writes. */
+bool changes_were_in (const changes_t *self, const object_t *object, bytes_t put_id);
+/*  Leaves the witness of a repeated renewal in its result, if the context has room. */
+void changes_witness_renewal (object_t *result, bytes_t put_id);
 
 /*  How a home carries changes out. */
 typedef struct {

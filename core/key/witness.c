@@ -98,16 +98,20 @@ static bool s_knows_any (const context_t *context)
     return knows;
 }
 
+bool witness_is_removed (const object_t *object, bytes_t put_id, bytes_t field)
+{
+    dot_t dot = witness_dot (put_id, field);
+    return context_covers_in (&object->context, field, dot) && object_at (object, dot) == NULL;
+}
+
 bool witness_drops (const object_t *object, bytes_t put_id)
 {
     if (!s_knows_any (&object->context))
         return false;
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *value = &object->siblings.items[i];
-        if (!witness_applies (value) || !bytes_equal (value->put_id, put_id))
-            continue;
-        dot_t dot = witness_dot (put_id, value->field);
-        if (context_covers_in (&object->context, value->field, dot) && !object_at (object, dot))
+        if (witness_applies (value) && bytes_equal (value->put_id, put_id) &&
+            witness_is_removed (object, put_id, value->field))
             return true;
     }
     return false;

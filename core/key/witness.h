@@ -54,6 +54,9 @@ void witness_presume_removed (const object_t *local, bytes_t put_id, object_t *r
 /*  Like context_includes, but it ignores the floor's witnesses, which may be only presumed. */
 bool witness_meets_floor (const context_t *context, const context_t *floor);
 
+/*  Returns true if the witness of the put's value in this field is covered and absent. */
+bool witness_is_removed (const object_t *object, bytes_t put_id, bytes_t field);
+
 /*  Returns true if the object has a version of this put that witness_filter would drop. */
 bool witness_drops (const object_t *object, bytes_t put_id);
 

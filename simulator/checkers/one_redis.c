@@ -6,7 +6,7 @@
 #include <sys/param.h>
 
 #include "core/hash.h"
-#include "core/key/object.h"
+#include "core/key/key_expiry.h"
 #include "core/key/backdating.h"
 #include "inventory.h"
 #include "membership.h"
@@ -53,13 +53,9 @@ static const redis_step_t *s_last_step (const redis_command_t *command)
     return &command->request.steps[command->request.count - 1];
 }
 
-/*  A MULTI is only a renewal if the command before its PEXPIRE has changed nothing. */
 static bool s_is_renewal (const redis_command_t *command)
 {
-    int64_t first = command->reply.numbers[0];
-    return s_last_step (command)->verb == REDIS_PEXPIRE &&
-           (command->request.count == 1 || first == REDIS_WRONGTYPE ||
-            (command->request.steps[0].verb == REDIS_SADD && first == 0));
+    return s_is (command, REDIS_PEXPIRE);
 }
 
 /*  Returns true if the command writes without a decision. */
@@ -132,11 +128,13 @@ static bool s_may_expire (const redis_key_t *key, redis_range_t range)
     return false;
 }
 
-/*  Returns true if the key may expire while this plain write races with another write. */
+/*  Returns true if the key may expire while this plain write races with another write. For a SET,
+ *  the other write must have found the key expired. */
 static bool s_races_at_expiry (const redis_key_t *key, const redis_command_t *plain)
 {
     for (const redis_command_t *one = key->commands; one < key->commands + key->count; one++)
         if (s_is_plain_write (plain) && s_races (one, plain) &&
+            (one->met_expiry || s_is_renewal (plain) || s_is_renewal (one)) &&
             s_may_expire (key, (redis_range_t){s_min_ms (plain->began_us),
                                                s_max_ms (MAX (s_end_us (one), s_end_us (plain)))}))
             return true;
@@ -199,7 +197,8 @@ static bool s_try (search_t *self, const order_step_t *step, uint64_t rest,
     redis_state_t state = *before;
     if (before->expiry.max != 0 && before->expiry.max < when.min)
         return false;
-    if (step->again && before->type != 0) { /* Only its expiry time may take effect again. */
+    /* A second home may have missed the delete of the first try's value. */
+    if (step->again && before->type != 0 && __builtin_popcountll (command->homes) > 1) {
         state.expiry = redis_model_expiry (s_last_step (command), when);
         if (s_search (self, rest, &state))
             return true;
@@ -257,15 +256,17 @@ static uint64_t s_twin_end_us (const redis_key_t *key, const redis_command_t *se
     return end_us;
 }
 
-/*  Returns how often the command may take effect. The mints of a renewal are not counted. */
+/*  Returns how often the command may take effect. A renewal that answers 0 may have had an earlier
+ *  try that found the key. */
 static unsigned s_effects (const redis_key_t *key, const redis_command_t *command)
 {
     if (!s_is_plain_write (command))
         return 1;
     if (!s_is_renewal (command))
         return MIN (command->mints, EFFECTS_MAX);
-    bool missed = s_is (command, REDIS_PEXPIRE) && command->reply.numbers[0] == 0;
-    return missed || s_overlaps_write (key, command) ? 2 : 1;
+    if (command->reply.numbers[0] == 0)
+        return command->mints > 0 ? 2 : 1;
+    return command->mints > 1 && s_overlaps_write (key, command) ? 2 : 1;
 }
 
 /*  A read at rest comes long after each write, also after one that has failed. */
@@ -420,12 +421,38 @@ void one_redis_lose (sim_t *sim, bool only_unflushed)
             one_redis_forfeit (&sim->redis->keys[key], sim->now_us);
 }
 
-static bool s_has_open_renewal (const redis_key_t *key)
+/*  Notes a mint in the commands that it may be for. */
+static void s_note_mint (sim_t *sim, const node_t *node, const mint_t *mint)
 {
-    for (const redis_command_t *one = key->commands; one < key->commands + key->count; one++)
-        if (one->outcome == REDIS_UNSURE && s_is_renewal (one))
-            return true;
-    return false;
+    uint32_t number = names_redis_number (mint->key);
+    changes_t changes;
+    if (!mint->several || number >= REDIS_KEYS_COUNT ||
+        codec_decode (&changes_schema, mint->value, &changes, NULL) != 0)
+        return;
+    redis_key_t *key = &sim->redis->keys[number];
+    for (unsigned i = 0; i < key->count; i++) {
+        redis_command_t *one = &key->commands[i];
+        bool its = s_is_renewal (one) && one->outcome == REDIS_UNSURE;
+        for (size_t k = 0; k < changes.edits.count; k++)
+            its |= one_redis_number (changes.edits.items[k].value) == one_redis_value (i);
+        one->mints += its;
+        one->homes |= (uint64_t) its << node->index % 64;
+    }
+    codec_clear (&changes_schema, &changes);
+}
+
+/*  Notes in the open writes of a key that a decided one finds a part of it expired. */
+static void s_note_dry_mint (sim_t *sim, const mint_t *mint)
+{
+    uint32_t number = names_redis_number (mint->key);
+    object_t base;
+    if (number >= REDIS_KEYS_COUNT || object_decode (mint->found, &base) != 0)
+        return;
+    redis_key_t *key = &sim->redis->keys[number];
+    bool expired = MIN (key_expiry_first (&base), key_expiry_time (&base)) <= mint->looked_ms;
+    for (redis_command_t *one = key->commands; one < key->commands + key->count; one++)
+        one->met_expiry |= expired && one->outcome == REDIS_UNSURE;
+    object_clear (&base);
 }
 
 void one_redis_watch (sim_t *sim, const node_t *node, const message_t *message)
@@ -436,21 +463,8 @@ void one_redis_watch (sim_t *sim, const node_t *node, const message_t *message)
         sim->redis->misled_us = sim->now_us;
     if (sim->redis->misled_first_us == 0)
         sim->redis->misled_first_us = sim->redis->misled_us;
-    if (message == NULL || message->type != MESSAGE_mint || !message->mint.several)
-        return;
-    uint32_t key = names_redis_number (message->mint.key);
-    changes_t changes;
-    if (key >= REDIS_KEYS_COUNT ||
-        codec_decode (&changes_schema, message->mint.value, &changes, NULL) != 0)
-        return;
-    redis_key_t *its = &sim->redis->keys[key];
-    /* This is a late try of a renewal that has its reply. It may replace later expiry times. */
-    if (changes.edits.count == 0 && (its->uses & REDIS_EXPIRY) && !s_has_open_renewal (its))
-        one_redis_forfeit (its, sim->now_us);
-    for (size_t i = 0; i < changes.edits.count; i++) {
-        int64_t value = one_redis_number (changes.edits.items[i].value);
-        for (unsigned number = 0; number < its->count; number++)
-            its->commands[number].mints += value == one_redis_value (number);
-    }
-    codec_clear (&changes_schema, &changes);
+    if (message != NULL && message->type == MESSAGE_mint)
+        s_note_mint (sim, node, &message->mint);
+    if (message != NULL && message->type == MESSAGE_dry_mint)
+        s_note_dry_mint (sim, &message->dry_mint.mint);
 }

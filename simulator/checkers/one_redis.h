@@ -10,8 +10,8 @@
  *
  *  A plain SET or a renewal is *late* if it may have needed over a second to reach a majority. A
  *  late SET may be lost to a write beside it, or keep increments that it has not read. A SET that
- *  was minted again may take effect again, or only its expiry time may. It undoes no SET or delete
- *  that began after its reply. docs/internals/simulation.md lists when a key is no longer judged.
+ *  was minted again may take effect again, at another home also by its expiry time alone. It undoes
+ *  no SET or delete that began after its reply. docs/internals/simulation.md has the exemptions.
  */
 #ifndef CARTWHEEL_SIM_ONE_REDIS_H
 #define CARTWHEEL_SIM_ONE_REDIS_H
@@ -41,7 +41,9 @@ typedef struct {
     bool at_rest;        /* It is a read after the faults, when no other command is open. */
     uint32_t connection; /* differs for each connection of a client */
     uint64_t began_us, wrote_us, ended_us;
-    unsigned mints; /* of a SET: those that homes have taken */
+    unsigned mints;  /* of a SET or a renewal: those that homes have taken */
+    uint64_t homes;  /* of those mints: a bit for each node */
+    bool met_expiry; /* While it was open, a decided write has found the key expired. */
 } redis_command_t;
 
 typedef struct {

@@ -249,12 +249,13 @@ static bool s_accepts_time (replica_t *self, const minting_t *minting, effects_t
            writes_check_clock (self, hlc, minting->time_ms, effects);
 }
 
-/*  Whether the key still has the versions that an earlier copy of this mint has made. */
+/*  Whether the key has the versions that another try of this mint has made, or their witness. */
 static bool s_is_done (const replica_t *self, const minting_t *minting)
 {
     const mint_t *mint = minting->mint;
     if (mint->several)
-        return changes_are_in (&minting->changes, &minting->local, mint->put_id);
+        return changes_are_in (&minting->changes, &minting->local, mint->put_id) ||
+               minting_was_done (minting);
     return minting->repeated &&
            object_find_put (&minting->local, mint->field, mint->put_id, minting_flags (self, mint));
 }

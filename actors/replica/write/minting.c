@@ -14,6 +14,8 @@
 #include "key_limits.h"
 #include "actors/replica/older_copy.h"
 
+#define BEGUN_REPEATED_MS 1u /* mint_t.begun_ms of a write that may have another try */
+
 /*  Decodes the changes. Returns false if they are malformed, or do not fit the mint. */
 static bool s_open_changes (minting_t *minting)
 {
@@ -300,10 +302,18 @@ static void s_describe (minting_t *minting, mint_reply_t *reply)
     reply->key_since = writer->seen.since < reply->hlc ? writer->seen.since : reply->hlc;
 }
 
+bool minting_was_done (const minting_t *minting)
+{
+    const mint_t *mint = minting->mint;
+    /* The first try of a put is refused instead (minting_reuses_id). */
+    return (s_only_renews (minting) || mint->begun_ms == BEGUN_REPEATED_MS) &&
+           changes_were_in (&minting->changes, &minting->local, mint->put_id);
+}
+
 bool minting_reuses_id (const minting_t *minting)
 {
     const mint_t *mint = minting->mint;
-    bool first = !minting->repeated && (mint->add || mint->begun_ms > 1);
+    bool first = !minting->repeated && (mint->add || mint->begun_ms > BEGUN_REPEATED_MS);
     return first && minting->changed && witness_drops (&minting->result, mint->put_id);
 }
 
@@ -385,6 +395,10 @@ status_t minting_change (replica_t *self, minting_t *minting, bool done, mint_re
     }
     if (!s_only_renews (minting))
         changes_reply (&minting->result, &mint->context, mint->put_id, &reply->context);
+    else if (mint->begun_ms == BEGUN_REPEATED_MS && !minting_was_done (minting)) {
+        changes_witness_renewal (&minting->result, mint->put_id);
+        minting->changed = true;
+    }
     uint64_t newest = object_hlc (&minting->result);
     reply->hlc = newest > mint->hlc ? newest : mint->hlc;
     return STATUS_OK;

@@ -40,6 +40,9 @@ status_t minting_rebase (minting_t *minting, bytes_t state);
 /*  Fills `writer` if the key has or gets an expiry time (core/key/lifetime.h). */
 status_t minting_begin (replica_t *self, minting_t *minting, key_writer_t *writer,
                         effects_t *effects);
+/*  Returns true if another try of a mint with `several` was stored, and this one must change
+ *  nothing (changes_were_in). */
+bool minting_was_done (const minting_t *minting);
 /*  Returns true if a first try has the put_id of a removed value. It may be a new write, which must
  *  not be lost in silence. Or it is late, and must not undo the removal. So it is refused. */
 bool minting_reuses_id (const minting_t *minting);

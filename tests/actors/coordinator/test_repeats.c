@@ -129,3 +129,40 @@ Test (repeats, the_context_of_a_repeated_write_covers_its_twin)
     cr_assert (overwrite_covers (&floor, &found));
     context_clear (&floor);
 }
+
+static void s_renew (rig_t *rig, bool again)
+{
+    request_t request = {0};
+    GIVE (request, &request, op, bytes_text ("expire"));
+    GIVE (request, &request, key, bytes_text (KEY));
+    GIVE (request, &request, ttl, 5);
+    GIVE (request, &request, put_id, PUT_ID);
+    GIVE (request, &request, again, again);
+    rig_ask (rig, &request);
+}
+
+Test (repeats, a_late_try_renews_no_key_that_its_resend_has_found_missing)
+{
+    sibling_t value = {.dot = {10, 1}};
+    object_t made = {.context.vv = {&value.dot, 1}, .siblings = {&value, 1}};
+    for (unsigned resent = 0; resent < 2; resent++) {
+        rig_t rig;
+        rig_open (&rig, 3, 1, 1);
+        message_t *snapshot = drive_snapshot (&rig.settings, 3);
+        snapshot->snapshot.identity.used = CAPABILITY_TYPES | CAPABILITY_CHANGES;
+        snapshot->snapshot.settled = true;
+        drive_message (&rig.drive, 0, ROLE_GOSSIP, snapshot);
+        s_peers (&rig, 3, 0, CAPABILITIES_KNOWN);
+        s_renew (&rig, false);
+        uint64_t first = rig.request;
+        if (resent) {
+            s_renew (&rig, true);
+            rig_absent (&rig, 1);
+            cr_assert (rig_answered (&rig));
+        }
+        rig.request = first;
+        rig_found (&rig, 1, object_encode (&made));
+        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_mint), !resent);
+        rig_close (&rig);
+    }
+}

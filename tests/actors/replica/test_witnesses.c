@@ -1,6 +1,7 @@
 /*  test_witnesses.c - tries of a put that arrive after its value was read or removed. */
 #include "replica_rig.h"
 
+#include "core/hlc.h"
 #include "core/key/changes.h"
 #include "core/key/witness.h"
 
@@ -200,4 +201,75 @@ Test (witnesses, a_first_try_with_the_put_id_of_a_deleted_value_is_refused)
     s_put (&rig, FIRST, &seen, rig.drive.wall_ms);
     cr_assert_eq (rig_siblings (&rig), 1, "its client has seen the delete");
     s_close (&rig, &seen);
+}
+
+static void s_open_with_expiry (rig_t *rig)
+{
+    rig_open (rig, DURABILITY_BATCH);
+    message_t *snapshot = drive_snapshot (&rig->settings, 3);
+    snapshot->snapshot.identity.used = CAPABILITY_LIFETIMES | CAPABILITY_PACKED;
+    drive_message (&rig->drive, 0, ROLE_GOSSIP, snapshot);
+}
+
+/*  Carries out changes with the key's present context, or with none. */
+static void s_change (rig_t *rig, bytes_t put_id, changes_t changes, bool reads, uint64_t begun_ms)
+{
+    context_t seen = {0};
+    if (reads)
+        s_read (rig, &seen);
+    message_t *message = rig_mint (rig, "", &seen);
+    mint_t *mint = &message->mint;
+    buffer_t buffer;
+    buffer_init (&buffer, SIZE_MAX);
+    codec_encode (&changes_schema, &changes, &buffer);
+    bytes_clear (&mint->value);
+    mint->value = buffer_take (&buffer);
+    mint->several = true;
+    mint->put_id = put_id;
+    mint->begun_ms = begun_ms;
+    mint->hlc = hlc_at (rig->drive.wall_ms, 0) + 100 * rig->request;
+    context_t reply = rig_minted (rig, message);
+    context_clear (&reply);
+    context_clear (&seen);
+}
+
+static uint64_t s_expiry_ms (rig_t *rig)
+{
+    object_t object;
+    bytes_t frame;
+    rig_state (rig, &object, &frame);
+    uint64_t expiry_ms = key_expiry_time (&object);
+    object_clear (&object);
+    bytes_clear (&frame);
+    return expiry_ms;
+}
+
+Test (witnesses, a_late_try_of_a_renewal_leaves_a_later_expiry_time)
+{
+    rig_t rig;
+    s_open_with_expiry (&rig);
+    uint64_t now_ms = rig.drive.wall_ms;
+    s_put (&rig, OTHER, &NOTHING, now_ms);
+    s_change (&rig, FIRST, (changes_t){.ends = now_ms + 5000}, false, 1);
+    cr_assert_eq (s_expiry_ms (&rig), now_ms + 5000);
+    size_t entries = s_read (&rig, NULL);
+    s_change (&rig, OTHER, (changes_t){.ends = now_ms + 9000}, false, now_ms);
+    cr_assert_eq (s_read (&rig, NULL), entries, "a first try leaves no witness");
+    s_change (&rig, FIRST, (changes_t){.ends = now_ms + 5000}, false, now_ms);
+    cr_assert_eq (s_expiry_ms (&rig), now_ms + 9000);
+    rig_close (&rig);
+}
+
+Test (witnesses, a_resend_whose_value_was_deleted_sets_no_expiry_time)
+{
+    edit_t set[] = {{.kind = EDIT_DELETE}, {.kind = EDIT_PUT}};
+    edit_t other[] = {{.kind = EDIT_DELETE}, {.kind = EDIT_PUT, .field = MEMBER}};
+    rig_t rig;
+    s_open_with_expiry (&rig);
+    uint64_t now_ms = rig.drive.wall_ms;
+    s_change (&rig, FIRST, (changes_t){.edits = {set, 2}, .ends = UINT64_MAX}, false, now_ms);
+    s_change (&rig, OTHER, (changes_t){.edits = {other, 2}, .ends = now_ms + 9000}, true, now_ms);
+    s_change (&rig, FIRST, (changes_t){.edits = {set, 2}, .ends = UINT64_MAX}, false, 1);
+    cr_assert_eq (s_expiry_ms (&rig), now_ms + 9000);
+    rig_close (&rig);
 }

@@ -43,6 +43,24 @@ Test (backdating, a_write_has_the_time_of_what_it_has_read)
     }
 }
 
+/*  A short expiry time has raced with a put, whose own time is newer, and so has never held. */
+Test (backdating, an_expiry_time_that_was_overridden_does_not_date_a_write)
+{
+    uint64_t put_hlc = hlc_at (NOW_MS - 50, 0);
+    sibling_t versions[] = {{.dot = {1, 1}, .hlc = put_hlc},
+                            key_expiry_make ((dot_t){1, 2}, put_hlc, NOW_MS + 50),
+                            key_expiry_make ((dot_t){2, 1}, put_hlc - 1, NOW_MS - 5)};
+    dot_t all[] = {{1, 2}, {2, 1}};
+    object_t base = {.context.vv = {all, 2}, .siblings = {versions, 3}};
+    backdating_t write = {&base.context, 0, NOW_MS, NOW_MS};
+    cr_assert_eq (backdating_hlc (&write, &base), put_hlc);
+    write.context = &(context_t){.vv = {all, 1}};
+    cr_assert_eq (backdating_hlc (&write, &base) >> 16, NOW_MS - 5,
+                  "the write has not read it, so a delete of the key would leave it");
+    bytes_clear (&versions[1].value);
+    bytes_clear (&versions[2].value);
+}
+
 /*  The put `a` was minted at 1 and again at 3, and `b` at 2. An increment had read only the later
  *  twin. Readers and the next increment must stay with that value. */
 Test (backdating, an_increment_keeps_the_twin_that_it_has_read)

@@ -22,6 +22,12 @@ Test (batcher, a_write_that_depends_on_its_read_is_decided)
         {"a SET after a read in its MULTI",
          "a> MULTI\nGET k\nSET k v\nEXEC | -> get k decided | a< +OK +QUEUED +QUEUED | "
          "<- tag 7 =5 | -> write k delete, put v persist if 7 merge | <- ok | a< *2 $1 5 +OK"},
+        {"a renewal after a read in its MULTI",
+         "a> MULTI\nGET k\nEXPIRE k 9\nEXEC | -> get k decided | a< +OK +QUEUED +QUEUED | "
+         "<- tag 7 =5 | -> write k for 9000 if 7 merge | <- ok | a< *2 $1 5 :1"},
+        {"a renewal before a read in its MULTI",
+         "a> MULTI\nEXPIRE k 9\nGET k\nEXEC | -> get k decided | a< +OK +QUEUED +QUEUED | "
+         "<- tag 7 =5 | -> write k for 9000 if 7 merge | <- ok | a< *2 :1 $1 5"},
         {"after WATCH, plain writes defeat it too",
          "a> WATCH k | -> get k decided | <- tag 7 =5 | a< +OK | a> MULTI\nDEL k\nEXEC | "
          "-> get k decided | a< +OK +QUEUED | <- tag 7 =5 | -> write k delete if 7 | " DEFEAT
@@ -51,6 +57,9 @@ Test (batcher, other_commands_need_no_decision)
                                    "replace sloppy | <- ok | a< +OK"},
         {"regions",
          "regions | a> INCR k | -> get k | <- =5 | -> write k add 1 sloppy | <- ok | a< :6"},
+        {"a renewal after a read stays in its region",
+         "regions | a> MULTI\nGET k\nEXPIRE k 9\nEXEC | -> get k | a< +OK +QUEUED +QUEUED | "
+         "<- =5 | -> expire k for 9000 | <- ok | a< *2 $1 5 :1"},
         {"but a condition does with regions", "regions | " SETNX_K "<- ok | a< :1"},
         {"before the survey, a delete that finds nothing is decided too",
          "unsurveyed | a> DEL k | -> get k | <- none | -> get k decided | <- tag 7 none | a< :0"},

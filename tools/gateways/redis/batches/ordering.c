@@ -11,6 +11,12 @@
 
 /* ---- the method ---- */
 
+/*  A renewal changes no value, so its MULTI is not worth a round trip to other regions. */
+static bool s_renews (const job_t *job)
+{
+    return action_class (&job->action) == ACTION_RENEWAL;
+}
+
 /*  Returns true if the job needs a decision, in a cluster with or without regions. */
 static bool s_is_decided (const job_t *job, bool regions)
 {
@@ -19,7 +25,7 @@ static bool s_is_decided (const job_t *job, bool regions)
         return true;
     if (queue->relaxed || job->on_key.downgraded || !job->on_key.depends_on_read)
         return false;
-    return !regions || job->on_key.follows_read ||
+    return !regions || (job->on_key.follows_read && !s_renews (job)) ||
            queue->batcher->service->options->quorum == CW_QUORUM_EACH;
 }
 
@@ -152,7 +158,8 @@ void ordering_describe_write (const batch_t *batch, request_t *write)
     for (job_t *job = TAILQ_FIRST (&batch->taken); job; job = TAILQ_NEXT (job, waiting)) {
         conditional |= job_is_conditional (job);
         /* A write that stays in its region merges anyway, and so does one of a relaxed key. */
-        if (!decided && (job->queue->relaxed || (job->changed && job->on_key.depends_on_read)))
+        bool changes = job->changed && job->on_key.depends_on_read && !s_renews (job);
+        if (!decided && (job->queue->relaxed || changes))
             method = METHOD_MERGING;
     }
     uint32_t majority = cluster->n > 0 ? cluster->n / 2 + 1 : 0;

@@ -189,7 +189,12 @@ void job_begin (job_t *self)
         self->parent->running++;
 }
 
-void job_classify (job_t *self, const job_t *before)
+static bool s_shows_key (action_class_t class)
+{
+    return class == ACTION_READ || class == ACTION_CHANGE;
+}
+
+void job_classify (job_t *self, job_t *before)
 {
     action_class_t class = action_class (&self->action);
     if (before && before->root == self->root) {
@@ -197,6 +202,9 @@ void job_classify (job_t *self, const job_t *before)
         self->on_key.follows_read = before->on_key.follows_read || earlier == ACTION_READ;
         /* The reply of the earlier command shows what this SET replaces. */
         self->on_key.depends_on_read = class == ACTION_SET && earlier != ACTION_SET;
+        /* Likewise, a reply before or after a renewal shows which value it renews. */
+        self->on_key.depends_on_read |= class == ACTION_RENEWAL && s_shows_key (earlier);
+        before->on_key.depends_on_read |= earlier == ACTION_RENEWAL && s_shows_key (class);
     }
     self->on_key.depends_on_read |= class == ACTION_CHANGE;
 }

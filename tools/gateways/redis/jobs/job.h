@@ -243,7 +243,7 @@ void job_enter (job_t *self, job_state_t state);
 /*  For batcher_start_job: the job takes its connection's present database and protocol. */
 void job_begin (job_t *self);
 /*  Notes what a job with verb.run needs of its batch. `before` waits just before it, or is NULL. */
-void job_classify (job_t *self, const job_t *before);
+void job_classify (job_t *self, job_t *before);
 void job_advance (job_t *self);
 /*  Keeps the job from advancing until job_resume. Call it inside `advance`. */
 void job_await (job_t *self);
