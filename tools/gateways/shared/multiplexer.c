@@ -14,7 +14,8 @@
 #include "messages/memory.h"
 #include "tools/cli/connect.h"
 
-enum { SMALL, LARGE, SIZES };
+enum { SMALL, MEDIUM, LARGE, SIZES };
+static_assert (SIZES == MULTIPLEXER_SIZES_COUNT, "each path has its poll items");
 
 #define LEARN_MS 500u
 #define LEARN_LOOK_US 10000u
@@ -25,7 +26,7 @@ enum { SMALL, LARGE, SIZES };
 #define BRIEF_SHARE 16u /* of its time-out, which an order waits in an overloaded flow */
 #define PATHS_COUNT ((size_t) SIZES * (1 + LOGINS_COUNT))
 
-/*  A path has the connections for either the small or the large requests of one login. */
+/*  A path has the connections for the requests of one size and one login. */
 typedef struct {
     cw_client_t *client;
     dispatcher_t *dispatcher; /* NULL: it was not needed yet */
@@ -132,8 +133,10 @@ multiplexer_t *multiplexer_new (const options_t *options, bool lazy)
     self->options = options;
     fair_queue_init (&self->queue, WINDOW_COUNT, (uint64_t) options->timeout_ms);
     self->queue.windows[FLOW_SMALL].size = FAIR_QUEUE_FIRST_PLACES; /* No size is known yet. */
-    for (size_t size = 0; size < SIZES && !lazy; size++)
-        s_open (self, NULL, size);
+    if (!lazy) { /* The medium path opens with its first request. */
+        s_open (self, NULL, SMALL);
+        s_open (self, NULL, LARGE);
+    }
     return self;
 }
 
@@ -163,6 +166,18 @@ static uint64_t s_sent_bytes (const order_t *order)
     return order->request ? data_value_bytes (order->request) : order->call.value.size;
 }
 
+/*  Chooses the path. A window of the fair queue counts the requests to all nodes together, so it
+ *  does not keep the queue of each connection short. Small requests must therefore not share one
+ *  with those that the fair queue calls large. A write without a pace counts as small up to 900 KB,
+ *  because a node knows the holder of a turn by its connection. */
+static size_t s_size (const order_t *order)
+{
+    if (s_sent_bytes (order) >= DATA_SAFE_BYTES || order->read_bytes >= WINDOW_PLACE_BYTES)
+        return LARGE;
+    uint64_t bytes = order->pace != PACE_NONE ? order->entry.bytes : order->read_bytes;
+    return bytes >= REPLY_SIZES_LARGE_BYTES ? MEDIUM : SMALL;
+}
+
 static void s_send (multiplexer_t *self, order_t *order)
 {
     order->job = (dispatch_t){.timeout_ms = (uint32_t) order->call.options.timeout_ms,
@@ -178,8 +193,7 @@ static void s_send (multiplexer_t *self, order_t *order)
         order->job.pace = PACE_SHEDS;
         order->job.waited_ms = (uint32_t) (order->sent_ms - order->entry.came_ms);
     }
-    bool large = s_sent_bytes (order) >= DATA_SAFE_BYTES || order->read_bytes >= WINDOW_PLACE_BYTES;
-    dispatcher_start (s_open (self, order->login, large ? LARGE : SMALL), &order->job);
+    dispatcher_start (s_open (self, order->login, s_size (order)), &order->job);
 }
 
 void multiplexer_start (multiplexer_t *self, order_t *order)
@@ -265,8 +279,8 @@ uint64_t multiplexer_connection (const multiplexer_t *self, size_t item)
 
 void multiplexer_cork (multiplexer_t *self, bool corked)
 {
-    for (size_t i = SMALL; i < self->count; i += SIZES)
-        if (self->paths[i].dispatcher)
+    for (size_t i = 0; i < self->count; i++)
+        if (self->paths[i].dispatcher && i % SIZES != LARGE)
             dispatcher_cork (self->paths[i].dispatcher, corked);
 }
 
