@@ -52,6 +52,18 @@
     X (EARLY_EXPIRY, "early-expiry", CASES)                    \
     X (PURGED_REVISION, "purged-revision", FINDINGS)           \
     X (FUTURE_PROMISE, "future-promise", CASES)                \
+    X (REDIS_LOST_MAJORITY, "redis-lost-majority", CASES)      \
+    X (REDIS_POWER_CUT, "redis-power-cut", CASES)              \
+    X (MERGED_WRITE, "merged-write", CASES)                    \
+    X (LATE_SET, "late-set", CASES)                            \
+    X (TWIN_SET, "twin-set", CASES)                            \
+    X (TWIN_SET_EXPIRY, "twin-set-expiry", CASES)              \
+    X (LATE_PARTIAL_WRITE, "late-partial-write", CASES)        \
+    X (TWIN_RENEWAL, "twin-renewal", CASES)                    \
+    X (EMPTIED_RENEWAL, "emptied-renewal", CASES)              \
+    X (RACE_AT_EXPIRY, "race-at-expiry", CASES)                \
+    X (REDIS_WRONG_CLOCK, "redis-wrong-clock", CASES)          \
+    X (NO_VERDICT, "no-verdict", CASES)                        \
     X (REGION_PASSED_OVER, "region-passed-over", CASES)        \
     X (BAD_DISK, "bad-disk", FINDINGS)                         \
     X (REFUSED_REPEAT, "refused-repeat", FINDINGS)             \

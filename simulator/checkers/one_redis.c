@@ -141,18 +141,43 @@ static bool s_races_at_expiry (const redis_key_t *key, const redis_command_t *pl
     return false;
 }
 
-/*  Returns the time up to which the key must behave as in one Redis. */
-static uint64_t s_judged_us (const sim_t *sim, const redis_key_t *key)
+/*  The time up to which a key must behave as in one Redis, and the exemption that ends it. */
+typedef struct {
+    uint64_t until_us;
+    exemption_t by;
+} judged_t;
+
+static void s_shorten (judged_t *self, uint64_t until_us, exemption_t by)
 {
-    uint64_t until_us = key->forfeit_us;
+    if (until_us < self->until_us)
+        *self = (judged_t){until_us, by};
+}
+
+static judged_t s_judged (const sim_t *sim, const redis_key_t *key)
+{
+    judged_t judged = {key->forfeit_us, key->forfeit_by};
     if ((key->uses & REDIS_EXPIRY) && sim->redis->misled_first_us > 0)
-        until_us = MIN (until_us, sim->redis->misled_first_us);
+        s_shorten (&judged, sim->redis->misled_first_us, EXEMPT_REDIS_WRONG_CLOCK);
     /* A late write may lose only a part of a hash, or only its expiry time. */
     for (const redis_command_t *one = key->commands; one < key->commands + key->count; one++)
-        if ((key->uses != REDIS_STRING && s_is_late (sim, key, one)) ||
-            s_races_at_expiry (key, one))
-            until_us = MIN (until_us, one->began_us);
-    return until_us;
+        if (key->uses != REDIS_STRING && s_is_late (sim, key, one))
+            s_shorten (&judged, one->began_us, EXEMPT_LATE_PARTIAL_WRITE);
+        else if (s_races_at_expiry (key, one))
+            s_shorten (&judged, one->began_us, EXEMPT_RACE_AT_EXPIRY);
+    return judged;
+}
+
+/*  Returns true if the command ends too late to be judged. One that has failed has no end. */
+static bool s_is_exempt (const sim_t *sim, judged_t judged, const redis_command_t *command)
+{
+    static const exemption_t causes[] = {EXEMPT_REDIS_LOST_MAJORITY, EXEMPT_REDIS_POWER_CUT,
+                                         EXEMPT_MERGED_WRITE,        EXEMPT_REDIS_WRONG_CLOCK,
+                                         EXEMPT_LATE_PARTIAL_WRITE,  EXEMPT_RACE_AT_EXPIRY};
+    bool beyond = judged.until_us < UINT64_MAX && s_end_us (command) >= judged.until_us;
+    for (size_t i = 0; i < sizeof causes / sizeof *causes; i++)
+        if (exemptions_apply (sim, causes[i], beyond && judged.by == causes[i]))
+            return true;
+    return false;
 }
 
 /* ---- the search for an order ---- */
@@ -186,6 +211,11 @@ static bool s_revisits (search_t *self, uint64_t left, const redis_state_t *stat
     return known;
 }
 
+static bool s_has_two_homes (const redis_command_t *command)
+{
+    return __builtin_popcountll (command->homes) > 1;
+}
+
 static bool s_search (search_t *self, uint64_t left, const redis_state_t *state);
 
 /*  Returns true if the step can take effect now, and the steps in the set `rest` after it. */
@@ -198,7 +228,7 @@ static bool s_try (search_t *self, const order_step_t *step, uint64_t rest,
     if (before->expiry.max != 0 && before->expiry.max < when.min)
         return false;
     /* A second home may have missed the delete of the first try's value. */
-    if (step->again && before->type != 0 && __builtin_popcountll (command->homes) > 1) {
+    if (step->again && before->type != 0 && s_has_two_homes (command)) {
         state.expiry = redis_model_expiry (s_last_step (command), when);
         if (s_search (self, rest, &state))
             return true;
@@ -301,7 +331,9 @@ static bool s_has_order (const sim_t *sim, const redis_key_t *key, uint64_t unti
     }
     bool found = s_search (&search, (UINT64_C (1) << search.count) - 1, &(redis_state_t){0});
     free (search.dead_ends);
-    return found;
+    return exemptions_apply (sim, EXEMPT_NO_VERDICT,
+                             found && search.dead_ends_count > DEAD_ENDS_COUNT / 2) ||
+           found;
 }
 
 /* ---- the tally ---- */
@@ -357,15 +389,31 @@ static void s_check_shares (sim_t *sim, unsigned key)
     }
 }
 
+/*  The search for an order meets a plain write many times, so this counts its exemptions. */
+static void s_count_freedoms (const sim_t *sim, const redis_key_t *key,
+                              const redis_command_t *write)
+{
+    bool twice = s_effects (key, write) > 1;
+    if (s_is_renewal (write)) {
+        if (!exemptions_apply (sim, EXEMPT_EMPTIED_RENEWAL, twice && write->reply.numbers[0] == 0))
+            exemptions_apply (sim, EXEMPT_TWIN_RENEWAL, twice);
+        return;
+    }
+    exemptions_apply (sim, EXEMPT_LATE_SET, s_is_late (sim, key, write));
+    exemptions_apply (sim, EXEMPT_TWIN_SET, twice);
+    exemptions_apply (sim, EXEMPT_TWIN_SET_EXPIRY, twice && s_has_two_homes (write));
+}
+
 static void s_check_key (sim_t *sim, unsigned number)
 {
     const redis_key_t *key = &sim->redis->keys[number];
-    uint64_t until_us = s_judged_us (sim, key);
+    judged_t judged = s_judged (sim, key);
     for (const redis_command_t *one = key->commands; one < key->commands + key->count; one++) {
-        /* A command that has failed has no time of its end. */
-        if (one->outcome == REDIS_VOID || (until_us < UINT64_MAX && s_end_us (one) >= until_us))
+        if (one->outcome == REDIS_VOID || s_is_exempt (sim, judged, one))
             continue;
         sim->score.commands++;
+        if (number != REDIS_TALLY && s_is_plain_write (one))
+            s_count_freedoms (sim, key, one);
         if (number == REDIS_TALLY && !one->merged && !s_is (one, REDIS_ADD))
             s_check_tally (sim, key, one);
         else if (number != REDIS_TALLY && one->outcome == REDIS_READ &&
@@ -375,7 +423,7 @@ static void s_check_key (sim_t *sim, unsigned number)
     }
     if (number == REDIS_TALLY)
         return;
-    if (!s_has_order (sim, key, until_us, NULL))
+    if (!s_has_order (sim, key, judged.until_us, NULL))
         sim_fail (sim, "one-redis", "no order of the commands of redis-%u gives their replies",
                   number);
     if (key->uses == REDIS_STRING && key->forfeit_us == UINT64_MAX)
@@ -407,18 +455,28 @@ void one_redis_open_key (sim_t *sim, unsigned uses)
     redis_key_t *key = &sim->redis->keys[sim->redis->used++];
     key->uses = uses;
     key->forfeit_us = s_has_lost_majority (sim) ? 0 : UINT64_MAX;
+    key->forfeit_by = EXEMPT_REDIS_LOST_MAJORITY;
+}
+
+static void s_forfeit (redis_key_t *key, uint64_t since_us, exemption_t by)
+{
+    if (since_us < key->forfeit_us) {
+        key->forfeit_us = since_us;
+        key->forfeit_by = by;
+    }
 }
 
 void one_redis_forfeit (redis_key_t *key, uint64_t since_us)
 {
-    key->forfeit_us = MIN (key->forfeit_us, since_us);
+    s_forfeit (key, since_us, EXEMPT_MERGED_WRITE);
 }
 
 void one_redis_lose (sim_t *sim, bool only_unflushed)
 {
     for (unsigned key = 0; sim->redis != NULL && key < sim->redis->used; key++)
         if (only_unflushed || s_has_lost_majority (sim))
-            one_redis_forfeit (&sim->redis->keys[key], sim->now_us);
+            s_forfeit (&sim->redis->keys[key], sim->now_us,
+                       only_unflushed ? EXEMPT_REDIS_POWER_CUT : EXEMPT_REDIS_LOST_MAJORITY);
 }
 
 /*  Notes a mint in the commands that it may be for. */

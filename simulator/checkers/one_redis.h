@@ -16,6 +16,7 @@
 #ifndef CARTWHEEL_SIM_ONE_REDIS_H
 #define CARTWHEEL_SIM_ONE_REDIS_H
 
+#include "exemptions.h"
 #include "redis_model.h"
 #include "simulator/sim_state.h"
 
@@ -53,6 +54,7 @@ typedef struct {
     /* A majority of its owners may have lost a write, or a write has merged. Only what was answered
      * before this time is judged. UINT64_MAX: all is. */
     uint64_t forfeit_us;
+    exemption_t forfeit_by;
 } redis_key_t;
 
 typedef struct redis_history {
@@ -73,7 +75,7 @@ int64_t one_redis_number (bytes_t text);
 
 /*  Takes the next unused key, if there is one. Its commands have these `uses`. */
 void one_redis_open_key (sim_t *sim, unsigned uses);
-/*  Lowers the key's `forfeit_us` to this time. */
+/*  Lowers the key's `forfeit_us` to this time, at which a write has merged. */
 void one_redis_forfeit (redis_key_t *key, uint64_t since_us);
 
 /*  These functions note a node's step, and its loss of data. They do nothing without plan.redis.

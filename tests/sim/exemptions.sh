@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-#  exemptions.sh - each exemption in docs/internals/simulation.md links to a section of the users' manual
-#  that has the words of the link, and each known failure of the simulator is explained there.
+#  exemptions.sh - each exemption in docs/internals/simulation.md has a name, and links to a section of the
+#  users' manual that has the words of the link, and each known failure of the simulator is
+#  explained there.
 set -euo pipefail
 
 root=$(cd "$(dirname "$0")/../.." && pwd)
@@ -23,6 +24,10 @@ link='\| \[([^]]+)\]\(\.\./([^#)]+)#([^)]+)\) \|$'
 while read -r row; do
     if [[ ! $row =~ $link || $(promises "${BASH_REMATCH[2]}" "${BASH_REMATCH[3]}") != *"${BASH_REMATCH[1]}"* ]]; then
         echo "FAILED: the manual does not tell users of this exemption: $row"
+        failed=1
+    fi
+    if [[ $row != '| `'*'` | '*' | '*' | '*' | '* ]]; then
+        echo "FAILED: this exemption has no name, so no search counts it: $row"
         failed=1
     fi
     rows=$((rows + 1))

@@ -33,6 +33,7 @@ def main() -> None:
     failing = found(r'_fail \(\s*\w+,\s*"([a-z-]+)",', *code)
     measures = found(r'\{"([a-z-]+)", \d+\}', CLASSES)
     counted = found(r'X \(\w+, "([a-z-]+)"', EXEMPTIONS)
+    exemptions = table("| exemption |") | found(r"counts it as `([a-z-]+)`", str(PAGE))
     asked = {name.lower().replace("_", "-") for name in found(r"\bEXEMPT_(\w+)", *code)}
     for names, fault in (
             (checkers - proven, "the checker {} has no broken build"),
@@ -40,7 +41,7 @@ def main() -> None:
             ((proven | failing | found(r'"([a-z-]+)",', CLASSES)) - checkers, f"{PAGE} lacks the checker {{}}"),
             (measures ^ table("| measure |"), f"{PAGE} and {CLASSES} differ in the measure {{}}"),
             (measures & failing, "{} is a measure, so it needs sim_measure in place of sim_fail"),
-            (counted ^ table("| exemption |"), f"{PAGE} and {EXEMPTIONS} differ in the exemption {{}}"),
+            (counted ^ exemptions, f"{PAGE} and {EXEMPTIONS} differ in the exemption {{}}"),
             (counted - asked, "no checker asks for the exemption {}"),
             (drawn - stories, f"{PAGE} lacks the story {{}}"),
             ((stories | found(r"(?m)^story: (\S+)", patches)) - drawn, "there is no story {}")):
