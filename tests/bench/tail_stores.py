@@ -102,8 +102,9 @@ class Cartwheel(Store):
         return max(int(stats["keys"] + stats["tombstones"]) for stats in map(self.stats, self.nodes))
 
     def checkpoints(self) -> int:
+        """A backup begins with a checkpoint, which has no event of its own."""
         for stream in self.ended:
-            self.ended[stream] += sum(event.get("event") == "checkpoint" for _, event in stream.pending())
+            self.ended[stream] += sum(event.get("event") in ("checkpoint", "backup") for _, event in stream.pending())
         return min(self.ended.values())
 
     def pause_expiry(self, paused: bool) -> None:
