@@ -218,14 +218,19 @@ static void s_note_write (sim_t *sim, const open_command_t *open)
 }
 
 /*  Returns true if each request finds its quorum. Some stories without faults kill owners or cut
- *  them off, and some clusters have too few nodes for their settings. */
+ *  them off, and some clusters have too few nodes for their settings, or will have. */
 static bool s_is_calm (const scenario_t *plan)
 {
     const settings_t *settings = &plan->settings;
-    uint32_t nodes = plan->first_count - plan->shards_count;
+    int nodes = (int) (plan->first_count - plan->shards_count);
+    for (size_t i = 0; i < plan->reconfigs_count; i++) {
+        reconfig_kind_t kind = plan->reconfigs[i].kind;
+        if (kind != RECONFIG_JOIN && kind != RECONFIG_LEAVE)
+            return false;
+        nodes -= kind == RECONFIG_LEAVE;
+    }
     return scenario_calm (plan) && !plan->double_removal && !plan->duplicate_name &&
-           !plan->split_brain && plan->reconfigs_count == 0 && nodes > settings->n / 2u &&
-           nodes >= MAX (settings->r, settings->w);
+           !plan->split_brain && nodes > settings->n / 2 && nodes >= MAX (settings->r, settings->w);
 }
 
 static void s_check_merge (sim_t *sim, unsigned key, const gateway_news_t *news)

@@ -184,8 +184,12 @@ bool dispatch_take_reply (dispatch_t *job, cw_client_t *client, cw_status_t stat
     job->answered = true;
     call_refusal_t refusal =
         s_is_success (status) ? (call_refusal_t){0} : call_read_refusal (reply);
-    if (status != CW_OVERLOADED) /* That refusal says nothing about a majority. */
-        job->lacked_time = refusal.late;
+    /* `overloaded` says nothing about a majority. Nor does a node that has left or stops, so its
+     * refusal must not make busy nodes look absent. */
+    if (status == CW_OVERLOADED)
+        job->was_shed = true;
+    else
+        job->lacked_time = refusal.late || (job->was_shed && refusal.reason == REASON_ASK_ANOTHER);
     if (s_is_success (status))
         s_note_served (job, client, head->region, reply.size);
     else if (status == CW_UNKNOWN && job->counter.needed && !job->request.write)

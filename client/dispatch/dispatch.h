@@ -178,7 +178,8 @@ typedef struct dispatch {
     /* The job has failed for lack of time, and not of a majority. Either the last refusal has said
      * so, or none has come although most nodes answer pings. `overloaded` changes nothing here. */
     bool lacked_time;
-    bool stalled; /* The job has failed at its deadline, and its nodes may be alive. */
+    bool was_shed; /* A node has answered `overloaded`. */
+    bool stalled;  /* The job has failed at its deadline, and its nodes may be alive. */
 } dispatch_t;
 
 /*  Begins the job's first request, or the next one of a replace. `nodes` is the number of distinct

@@ -253,6 +253,29 @@ Test (failed_tries, silence_of_most_nodes_means_a_lost_majority_unless_a_refusal
     }
 }
 
+static void s_take_refusal (cw_status_t status, const char *reason)
+{
+    error_reply_t refusal = {0};
+    GIVE (error_reply, &refusal, status, bytes_text (cw_status_name (status)));
+    GIVE (error_reply, &refusal, reason, bytes_text (reason));
+    buffer_t frame;
+    buffer_init (&frame, SIZE_MAX);
+    cr_assert_eq (codec_encode (&error_reply_schema, &refusal, &frame), 0);
+    dispatch_take_reply (&s_job, s_client, status, &(write_reply_t){0}, buffer_view (&frame), "");
+    buffer_clear (&frame);
+}
+
+Test (failed_tries, a_node_that_has_left_does_not_make_busy_nodes_a_lost_majority)
+{
+    for (int i = 0; i < 3; i++) {
+        s_begin_service ("a b c");
+        if (i > 0)
+            s_take_refusal (CW_OVERLOADED, "");
+        s_take_refusal (CW_UNAVAILABLE, i < 2 ? "ask_another" : "");
+        cr_expect_eq (s_job.lacked_time, i == 1, "case %d", i);
+    }
+}
+
 Test (failed_tries, without_a_majority_a_strict_request_gets_no_second_pass_unless_in_doubt)
 {
     for (int i = 0; i < 3; i++) {
