@@ -74,6 +74,7 @@
     X (STRUCK_BEFORE_FLUSH, "struck-before-flush", CASES)      \
     X (UNKNOWN_SLOT, "unknown-slot", CASES)                    \
     X (LOST_COPY, "lost-copy", CASES)                          \
+    X (REBUILD_AFTER_LOSS, "rebuild-after-loss", FINDINGS)     \
     X (DAMAGED_RECORD, "damaged-record", CASES)                \
     X (MISCOUNTED, "miscounted", CASES)                        \
     X (REMOVED_NODE, "removed-node", CASES)                    \

@@ -114,7 +114,7 @@ static void s_check_phase (sim_t *sim, const node_t *self, const slot_t *row)
         return;
     sim->score.rebuilds++;
     if (!scenario_reconfigures (&sim->plan) &&
-        !exemptions_apply (sim, EXEMPT_LOST_COPY, scenario_loses (&sim->plan)))
+        !exemptions_apply (sim, EXEMPT_REBUILD_AFTER_LOSS, scenario_loses (&sim->plan)))
         sim_fail (sim, "unmoved",
                   "by node%zu slot %u of partition %u is being rebuilt, in version %d, and no disk "
                   "was lost",

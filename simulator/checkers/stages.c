@@ -92,18 +92,19 @@ void stages_answered (sim_t *sim, uint32_t index, uint32_t acks)
 /*  Returns true if no disk is being rebuilt, and the members are still the founders. */
 static bool s_is_steady (const sim_t *sim)
 {
-    for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        if (sim->nodes[i].lost ||
-            sim->nodes[i].standing != (i < sim->plan.first_count ? STANDING_IN : STANDING_OUT))
+    bool lost = false;
+    for (size_t i = 0; i < sim->plan.nodes_count; i++) {
+        if (sim->nodes[i].standing != (i < sim->plan.first_count ? STANDING_IN : STANDING_OUT))
             return false;
-    return true;
+        lost |= sim->nodes[i].lost;
+    }
+    return !exemptions_apply (sim, EXEMPT_LOST_COPY, lost);
 }
 
 void stages_written (sim_t *sim, const slot_t *row)
 {
     const slot_t *rows = &sim->observed.now[(size_t) row->partition * sim->plan.settings.n];
-    if (!row_changes (row) || sim->plan.first_n == 0 ||
-        exemptions_apply (sim, EXEMPT_LOST_COPY, !s_is_steady (sim)))
+    if (!row_changes (row) || sim->plan.first_n == 0 || !s_is_steady (sim))
         return;
     for (uint8_t slot = 0; slot < sim->plan.settings.n; slot++)
         if (slot != row->slot && rows[slot].region == row->region && row_changes (&rows[slot]))
