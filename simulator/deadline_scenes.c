@@ -97,6 +97,8 @@ static void s_play_failing (sim_t *sim)
     node_t *node = &sim->nodes[0];
     for (size_t i = 0; i < 2 * CALLS_COUNT && !sim->failed; i++) {
         s_begin (sim);
+        if (s_calls[i / 2].bytes == LARGE_BYTES) /* Its connections open with the first call. */
+            s_call (sim, i / 2, 0, LEAVE_US);
         if (i % 2 == 0)
             node->paused_until_us = node->resumed_us = sim->now_us + TIMEOUT_US;
         else
