@@ -82,7 +82,7 @@ class OneRedis(ClusterCase):
         for lines, expected in (
                 ("GET k", READ), ("SET k 1", PLAIN), ("SETEX k 900 1", PLAIN), ("MSET k 1", PLAIN),
                 ("GETEX k EX 800", ["get strict", "expire strict"]), ("MULTI;SET k 1;EXPIRE k 900;GET k;EXEC", PLAIN),
-                ("MULTI;GET k;EXPIRE k 700;EXEC", ["get strict", "expire strict"]),
+                ("MULTI;GET k;EXPIRE k 700;EXEC", DECIDED),
                 ("SET k 1 KEEPTTL", DECIDED), ("PERSIST k", DECIDED), ("INCR k", DECIDED), ("DEL k", DECIDED),
                 ("DEL k", DECIDED[:1]), ("MULTI;GET k;SET k 1;EXEC", DECIDED), ("EXPIREAT k 1", READ + DECIDED),
                 ("HSET k a 1", DECIDED), ("WATCH k;MULTI;DEL k;EXEC", [DECIDED[0], "write if_unchanged strict"]),

@@ -202,9 +202,12 @@ void job_classify (job_t *self, job_t *before)
         self->on_key.follows_read = before->on_key.follows_read || earlier == ACTION_READ;
         /* The reply of the earlier command shows what this SET replaces. */
         self->on_key.depends_on_read = class == ACTION_SET && earlier != ACTION_SET;
+        self->on_key.follows_set = before->on_key.follows_set || earlier == ACTION_SET;
         /* Likewise, a reply before or after a renewal shows which value it renews. */
-        self->on_key.depends_on_read |= class == ACTION_RENEWAL && s_shows_key (earlier);
-        before->on_key.depends_on_read |= earlier == ACTION_RENEWAL && s_shows_key (class);
+        if (!self->on_key.follows_set) {
+            self->on_key.depends_on_read |= class == ACTION_RENEWAL && s_shows_key (earlier);
+            before->on_key.depends_on_read |= earlier == ACTION_RENEWAL && s_shows_key (class);
+        }
     }
     self->on_key.depends_on_read |= class == ACTION_CHANGE;
 }

@@ -185,6 +185,7 @@ typedef struct {
 typedef struct {
     bool depends_on_read;         /* What it writes depends on its read (ordering.h). */
     bool follows_read;            /* An earlier command of its MULTI only reads the key. */
+    bool follows_set;             /* An earlier command of its MULTI is a plain SET of the key. */
     bool downgraded;              /* Its next batch merges (ordering.h). */
     bool needs_read;              /* A write without a read (fast_path.h) was not enough for it. */
     bool maybe_stored;            /* An earlier write for this job may have been stored. */
