@@ -85,7 +85,7 @@ Test (bytes, taking_moves_what_is_owned_and_copies_what_is_lent)
 /*  Memory that counts how often it was freed. */
 typedef struct {
     shared_t shared;
-    uint8_t data[10];
+    uint8_t data[sizeof "0123456789"];
     unsigned freed;
 } counted_t;
 

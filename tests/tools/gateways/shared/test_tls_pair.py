@@ -32,6 +32,7 @@ commonName = supplied
 [extensions]
 basicConstraints = critical, CA:true
 keyUsage = digitalSignature, keyCertSign
+subjectKeyIdentifier = hash
 authorityKeyIdentifier = keyid
 """
 
