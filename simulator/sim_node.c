@@ -86,6 +86,7 @@ static void s_end_roles (node_t *self)
         free (actor->mail);
         memset (actor, 0, sizeof *actor);
     }
+    early_states_forget (self, UINT64_MAX); /* The store takes those writes back. */
     self->up = false;
     self->broken = false;
     self->flushing = false;
@@ -99,7 +100,6 @@ void sim_node_clear (node_t *self)
     codec_clear (&load_rows_reply_schema, &self->former);
     free (self->parked.items);
     self->parked = (parked_messages_t){0};
-    early_states_forget (self, UINT64_MAX);
     if (self->store)
         store_destroy (&self->store);
 }
