@@ -37,6 +37,14 @@ static status_t s_load_and_merge (replica_t *self, place_t place, const replicat
     return status;
 }
 
+/*  Whether anti-entropy brings a record that this node lacks. It is stored even if its state is
+ *  empty, as older_copy.h may leave it. Otherwise the hash trees would differ for ever, and the
+ *  first owner would never find the record for a purge. */
+static bool s_is_missing_record (const message_t *message, const merging_t *merging)
+{
+    return message->from.role == ROLE_ANTIENTROPY && merging->record.object.size == 0;
+}
+
 /*  Stores the merged state, unless it equals the record (`same`). STATUS_OK covers both cases. If
  *  `wanted`, `state` gets its encoding, which the caller clears. */
 static status_t s_save_merged (replica_t *self, const event_t *event, place_t place,
@@ -79,6 +87,8 @@ static status_t s_store_merge (replica_t *self, const event_t *event, place_t pl
 {
     const message_t *message = event->message;
     const replicate_t *replicate = &message->replicate;
+    if (s_is_missing_record (message, merging))
+        merging->same = false;
     if (merging->same && replicate->state.size > 0)
         writes_name_unchanged (self, place, replicate->hint, &merging->record);
     if (!disk_space_takes (self, &merging->local, &merging->merged))

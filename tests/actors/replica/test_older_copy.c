@@ -86,6 +86,31 @@ Test (older_copy, the_mark_of_a_deleted_share_is_dated_so_that_it_stays)
     rig_close (&rig);
 }
 
+/*  A delete of a missing key sends the same empty state, and must leave no tombstone. */
+Test (older_copy, only_repair_stores_the_empty_state_that_is_left_of_an_old_ballot)
+{
+    bytes_t promised = object_encode (&(object_t){.promise_us = 5000, .promise_id = 7});
+    bytes_t left = older_copy_recent (promised, 6), empty = object_encode (&(object_t){0});
+    cr_assert (bytes_equal (left, empty));
+    for (int repairs = 0; repairs < 2; repairs++) {
+        rig_t rig;
+        rig_open (&rig, DURABILITY_BATCH);
+        message_t *copy = rig_replicate (&(uint64_t){77}, 1, "");
+        bytes_clear (&copy->replicate.state);
+        copy->replicate.state = bytes_copy (left.data, left.size);
+        rig_stamp (&rig, copy);
+        rig_message (&rig, PEER, repairs ? ROLE_ANTIENTROPY : ROLE_COORDINATOR, copy);
+        drive_kind (&rig.drive, EVENT_DRAINED);
+        const replica_t *replica = rig.drive.core;
+        cr_assert_eq (replica->records.tombstones, repairs ? 1 : 0, "after a %s",
+                      repairs ? "repair" : "delete");
+        rig_close (&rig);
+    }
+    bytes_clear (&empty);
+    bytes_clear (&left);
+    bytes_clear (&promised);
+}
+
 /*  A node that owns a partition alone decides conditional writes, whose actors have no brand. */
 Test (older_copy, the_brand_counts_only_beside_another_owner)
 {
