@@ -509,9 +509,11 @@ static void s_read_at_rest (sim_t *sim, redis_client_t *client, redis_request_t 
 {
     buffer_t lines;
     buffer_init (&lines, LIMIT_PEER_FRAME_BYTES);
-    s_begin (sim, client, request, &lines)->at_rest = true;
+    redis_command_t *read = s_begin (sim, client, request, &lines);
+    read->at_rest = true;
     s_send (sim, client, &lines);
     s_await (sim, client);
+    read->left_proposal = one_redis_has_proposal (sim, client->key);
 }
 
 void redis_clients_finish (sim_t *sim)

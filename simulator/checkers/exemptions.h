@@ -62,6 +62,7 @@
     X (TWIN_RENEWAL, "twin-renewal", CASES)                    \
     X (EMPTIED_RENEWAL, "emptied-renewal", CASES)              \
     X (RACE_AT_EXPIRY, "race-at-expiry", CASES)                \
+    X (OPEN_PROPOSAL, "open-proposal", CASES)                  \
     X (REDIS_WRONG_CLOCK, "redis-wrong-clock", CASES)          \
     X (NO_VERDICT, "no-verdict", CASES)                        \
     X (REGION_PASSED_OVER, "region-passed-over", CASES)        \

@@ -8,6 +8,7 @@
 #include "core/hash.h"
 #include "core/key/key_expiry.h"
 #include "core/key/backdating.h"
+#include "core/key/paxos.h"
 #include "inventory.h"
 #include "membership.h"
 #include "messages/memory.h"
@@ -299,10 +300,17 @@ static unsigned s_effects (const redis_key_t *key, const redis_command_t *comman
     return command->mints > 1 && s_overlaps_write (key, command) ? 2 : 1;
 }
 
+/*  Returns true if this read at rest may miss a write in doubt, which is still an open proposal.
+ *  Only an expiry time can put such a write before the read: without one, it fits behind. */
+static bool s_misses_proposal (const redis_key_t *key, const redis_command_t *read)
+{
+    return read->left_proposal && (key->uses & REDIS_EXPIRY);
+}
+
 /*  A read at rest comes long after each write, also after one that has failed. */
 static bool s_is_in_order (const redis_key_t *key, const redis_command_t *read)
 {
-    return read->at_rest || !s_overlaps_write (key, read);
+    return (read->at_rest && !s_misses_proposal (key, read)) || !s_overlaps_write (key, read);
 }
 
 /*  Returns true if the commands up to `until_us` have an order. With `read`, that is the only read
@@ -368,23 +376,31 @@ static uint64_t s_starts (const sim_t *sim)
     return starts;
 }
 
-/*  Only the tally has plain increments. A process whose clock jumps seems to have started later. */
-static void s_check_shares (sim_t *sim, unsigned key)
+/*  Decodes the node's state of the key. Returns false if the node is no running member, or has no
+ *  state. Otherwise the caller clears `state`. */
+static bool s_load (const sim_t *sim, const node_t *node, unsigned key, object_t *state)
 {
     char name[32];
     mint_t about = {.key = names_redis (key, name, sizeof name)};
+    return node->up && membership_has (node) &&
+           object_decode (inventory_state (sim, node, &about), state) == 0;
+}
+
+/*  Only the tally has plain increments. A process whose clock jumps seems to have started later. */
+static void s_check_shares (sim_t *sim, unsigned key)
+{
     if (sim->redis->misled_us > 0)
         return;
     for (const node_t *node = sim->nodes; node < sim->nodes + sim->plan.nodes_count; node++) {
         object_t state;
         size_t shares = 0;
-        if (!node->up || !membership_has (node) ||
-            object_decode (inventory_state (sim, node, &about), &state) != 0)
+        if (!s_load (sim, node, key, &state))
             continue;
         for (size_t i = 0; i < state.siblings.count; i++)
             shares += sibling_is (&state.siblings.items[i], KINDS_COUNTED);
         if (shares > 1 + s_starts (sim) - sim->redis->starts)
-            sim_fail (sim, "tally", "node%zu has %zu shares of %s", node->index + 1, shares, name);
+            sim_fail (sim, "tally", "node%zu has %zu shares of redis-%u", node->index + 1, shares,
+                      key);
         object_clear (&state);
     }
 }
@@ -414,6 +430,8 @@ static void s_check_key (sim_t *sim, unsigned number)
         sim->score.commands++;
         if (number != REDIS_TALLY && s_is_plain_write (one))
             s_count_freedoms (sim, key, one);
+        if (number != REDIS_TALLY && one->at_rest)
+            exemptions_apply (sim, EXEMPT_OPEN_PROPOSAL, !s_is_in_order (key, one));
         if (number == REDIS_TALLY && !one->merged && !s_is (one, REDIS_ADD))
             s_check_tally (sim, key, one);
         else if (number != REDIS_TALLY && one->outcome == REDIS_READ &&
@@ -428,6 +446,21 @@ static void s_check_key (sim_t *sim, unsigned number)
                   number);
     if (key->uses == REDIS_STRING && key->forfeit_us == UINT64_MAX)
         s_check_shares (sim, number);
+}
+
+bool one_redis_has_proposal (const sim_t *sim, unsigned key)
+{
+    bool open = false;
+    for (const node_t *node = sim->nodes; node < sim->nodes + sim->plan.nodes_count; node++) {
+        object_t state, base;
+        if (!s_load (sim, node, key, &state))
+            continue;
+        paxos_base (&state, &base);
+        open |= !bytes_equal (base.revisions, state.revisions);
+        object_clear (&base);
+        object_clear (&state);
+    }
+    return open;
 }
 
 void one_redis_check (sim_t *sim)

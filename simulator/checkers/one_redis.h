@@ -40,6 +40,7 @@ typedef struct {
     bool merged;         /* It has had no majority, so `reply` may be old. */
     bool acknowledged;   /* It is a write that has got its reply, also if it has merged. */
     bool at_rest;        /* It is a read after the faults, when no other command is open. */
+    bool left_proposal; /* It is a read at rest, and the key still had an open proposal after it. */
     uint32_t connection; /* differs for each connection of a client */
     uint64_t began_us, wrote_us, ended_us;
     unsigned mints;  /* of a SET or a renewal: those that homes have taken */
@@ -82,6 +83,9 @@ void one_redis_forfeit (redis_key_t *key, uint64_t since_us);
  *  The value of a SET tells the number of its command. */
 void one_redis_watch (sim_t *sim, const node_t *node, const message_t *message);
 void one_redis_lose (sim_t *sim, bool only_unflushed);
+
+/*  Returns true if a member has a proposal for the key that a decided get would commit. */
+bool one_redis_has_proposal (const sim_t *sim, unsigned key);
 
 /*  Checks all keys. The last commands of each are reads at rest. */
 void one_redis_check (sim_t *sim);
