@@ -425,9 +425,12 @@ static uint64_t s_cluster (const node_t *self, const persist_rows_t *persist)
     return persist->identity.node != 0 ? persist->identity.cluster : self->view.identity.cluster;
 }
 
-static void s_note_unconfirmed (const sim_t *sim, node_t *self, bool unconfirmed)
+static void s_note_unconfirmed (sim_t *sim, node_t *self, bool unconfirmed)
 {
+    bool was_void = slot_rows_are_void (self);
     self->view.unconfirmed = unconfirmed;
+    if (was_void && !unconfirmed)
+        slot_rows_confirmed (sim, self);
     if (!unconfirmed || self->alone_us == 0)
         self->alone_us = unconfirmed ? sim->now_us : 0;
 }

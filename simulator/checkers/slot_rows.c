@@ -293,6 +293,18 @@ void slot_rows_kept (sim_t *sim, uint64_t cluster, const slot_list_t *rows)
     }
 }
 
+void slot_rows_confirmed (sim_t *sim, const node_t *self)
+{
+    uint64_t cluster = self->view.identity.cluster;
+    for (size_t place = 0; place < slot_table_places (sim); place++) {
+        const slot_list_t row = {.items = &self->view.kept[place], .count = 1};
+        if (row.items->version == 0 || s_find (sim, cluster, row.items))
+            continue;
+        slot_rows_told (sim, self, cluster, &row);
+        slot_rows_kept (sim, cluster, &row);
+    }
+}
+
 void slot_rows_loaded (sim_t *sim, const node_t *self, uint64_t cluster, const slot_list_t *rows)
 {
     unsigned by = 1u << self->index;

@@ -43,8 +43,11 @@ uint64_t slot_rows_newest (const sim_t *sim, const node_t *self, uint32_t partit
 /*  Returns true if node `id` is the slot's next owner, in the row `place` or a newer one. */
 bool slot_rows_await (const sim_t *sim, const slot_t *place, uint64_t id);
 
-/*  Returns true if the node serves unconfirmed from an older copy. Its rows will be set aside with
+/*  Returns true if the node serves unconfirmed from an older copy. Its rows may be set aside with
  *  the folder, so they are not recorded. If another node gets one, it counts as the writer. */
 bool slot_rows_are_void (const node_t *self);
+/*  No member has noticed the older copy, so the rows on its disk are void no longer. Checks and
+ *  records those that the node has written meanwhile. */
+void slot_rows_confirmed (sim_t *sim, const node_t *self);
 
 #endif
