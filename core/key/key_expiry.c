@@ -2,6 +2,7 @@
 #include "key_expiry.h"
 
 #include "messages/memory.h"
+#include "witness.h"
 
 void key_expiry_collect (const object_t *object, key_expiries_t *ends)
 {
@@ -186,6 +187,7 @@ void key_expiry_remove (const object_t *object, const context_t *context, object
     key_expiry_drop (object, s_is_covered, context, result);
     context_clear (&result->context);
     context_join (&object->context, context, &result->context);
+    witness_filter (result);
 }
 
 typedef struct {

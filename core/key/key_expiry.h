@@ -70,7 +70,8 @@ void key_expiry_empty (sibling_t *version);
 /*  Removes the siblings for which `drops` returns true. Their twins stay. */
 void key_expiry_drop (const object_t *object, object_drops_fn *drops, const void *argument,
                       object_t *result);
-/*  Removes all versions that `context` covers, and joins that context into the result. */
+/*  Removes all versions that `context` covers, and joins that context into the result. As in a
+ *  merge, a version also goes if the context covers only its witness (witness.h). */
 void key_expiry_remove (const object_t *object, const context_t *context, object_t *result);
 /*  Removes the values and shares for which the key has expired by `wall_ms`. Expiry versions and
  *  marks are removed with the last of them. */

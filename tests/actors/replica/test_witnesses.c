@@ -273,3 +273,28 @@ Test (witnesses, a_resend_whose_value_was_deleted_sets_no_expiry_time)
     cr_assert_eq (s_expiry_ms (&rig), now_ms + 9000);
     rig_close (&rig);
 }
+
+/*  The client has read the key as expired, with another home's try of the put and its witness. */
+Test (witnesses, a_write_to_an_expired_key_removes_the_twin_that_it_has_not_read)
+{
+    for (unsigned deletes = 0; deletes < 2; deletes++) {
+        rig_t rig;
+        s_open_with_expiry (&rig);
+        s_put (&rig, FIRST, &NOTHING, 0);
+        context_t seen = {0};
+        context_add (&seen, (dot_t){77, 1});
+        context_add (&seen, witness_dot (FIRST, MEMBER));
+        message_t *message = rig_mint (&rig, "", &seen);
+        message->mint.over = true;
+        message->mint.remove = deletes;
+        if (!deletes) {
+            message->mint.field = MEMBER;
+            message->mint.put_id = FIRST;
+        }
+        context_t reply = rig_minted (&rig, message);
+        context_clear (&reply);
+        cr_expect_eq (rig_siblings (&rig), deletes ? 0 : 1, "%s",
+                      deletes ? "the twin outlives the delete" : "the resend is lost");
+        s_close (&rig, &seen);
+    }
+}
