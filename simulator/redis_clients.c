@@ -268,7 +268,7 @@ static void s_listen (sim_t *sim, const gateway_news_t *news)
     command->acknowledged = !fails && news->changed;
     if (refused)
         s_close (sim, client, open, REDIS_VOID);
-    else if (fails || news->changed)
+    else if (fails || news->changed || one_redis_is_emptied (command))
         s_close (sim, client, open, fails || command->merged ? REDIS_UNSURE : REDIS_WRITTEN);
     else
         s_close (sim, client, open, command->merged ? REDIS_VOID : REDIS_READ);

@@ -59,6 +59,12 @@ static bool s_is_renewal (const redis_command_t *command)
     return s_is (command, REDIS_PEXPIRE);
 }
 
+bool one_redis_is_emptied (const redis_command_t *command)
+{
+    return s_is_renewal (command) && command->mints > 0 && command->reply.count > 0 &&
+           command->reply.numbers[0] == 0;
+}
+
 /*  Returns true if the command writes without a decision. */
 static bool s_is_plain_write (const redis_command_t *command)
 {
@@ -228,8 +234,10 @@ static bool s_try (search_t *self, const order_step_t *step, uint64_t rest,
     redis_state_t state = *before;
     if (before->expiry.max != 0 && before->expiry.max < when.min)
         return false;
-    /* A second home may have missed the delete of the first try's value. */
-    if (step->again && before->type != 0 && s_has_two_homes (command)) {
+    /* A second home may have missed the delete of the first try's value. And the reply 0 of a
+     * renewal says nothing of an earlier try. */
+    if (step->again && before->type != 0 &&
+        (s_has_two_homes (command) || one_redis_is_emptied (command))) {
         state.expiry = redis_model_expiry (s_last_step (command), when);
         if (s_search (self, rest, &state))
             return true;
@@ -295,8 +303,8 @@ static unsigned s_effects (const redis_key_t *key, const redis_command_t *comman
         return 1;
     if (!s_is_renewal (command))
         return MIN (command->mints, EFFECTS_MAX);
-    if (command->reply.numbers[0] == 0)
-        return command->mints > 0 ? 2 : 1;
+    if (one_redis_is_emptied (command))
+        return 2;
     return command->mints > 1 && s_overlaps_write (key, command) ? 2 : 1;
 }
 
@@ -411,7 +419,7 @@ static void s_count_freedoms (const sim_t *sim, const redis_key_t *key,
 {
     bool twice = s_effects (key, write) > 1;
     if (s_is_renewal (write)) {
-        if (!exemptions_apply (sim, EXEMPT_EMPTIED_RENEWAL, twice && write->reply.numbers[0] == 0))
+        if (!exemptions_apply (sim, EXEMPT_EMPTIED_RENEWAL, one_redis_is_emptied (write)))
             exemptions_apply (sim, EXEMPT_TWIN_RENEWAL, twice);
         return;
     }
@@ -523,7 +531,7 @@ static void s_note_mint (sim_t *sim, const node_t *node, const mint_t *mint)
     redis_key_t *key = &sim->redis->keys[number];
     for (unsigned i = 0; i < key->count; i++) {
         redis_command_t *one = &key->commands[i];
-        bool its = s_is_renewal (one) && one->outcome == REDIS_UNSURE;
+        bool its = s_is_renewal (one) && one->outcome == REDIS_UNSURE && changes.edits.count == 0;
         for (size_t k = 0; k < changes.edits.count; k++)
             its |= one_redis_number (changes.edits.items[k].value) == one_redis_value (i);
         one->mints += its;

@@ -69,6 +69,10 @@ typedef struct redis_history {
 /*  Returns true if the request goes to a node, and not to a gateway. */
 bool one_redis_is_native (const redis_request_t *request);
 
+/*  Returns true if a renewal has answered 0 after a try of it was minted. That try may have found
+ *  the key, so the command counts as a write. */
+bool one_redis_is_emptied (const redis_command_t *command);
+
 /*  Returns the value that the command with this number writes. */
 int64_t one_redis_value (unsigned number);
 /*  Reads decimal digits up to the first other byte. */
