@@ -309,16 +309,21 @@ static unsigned s_effects (const redis_key_t *key, const redis_command_t *comman
 }
 
 /*  Returns true if this read at rest may miss a write in doubt, which is still an open proposal.
- *  Only an expiry time can put such a write before the read: without one, it fits behind. */
-static bool s_misses_proposal (const redis_key_t *key, const redis_command_t *read)
+ *  Only an expiry time, or a late SET to which the write may be added, can put such a write before
+ *  the read. Otherwise it fits behind. */
+static bool s_misses_proposal (const sim_t *sim, const redis_key_t *key,
+                               const redis_command_t *read)
 {
-    return read->left_proposal && (key->uses & REDIS_EXPIRY);
+    bool precedes = key->uses & REDIS_EXPIRY;
+    for (size_t i = 0; i < key->count && read->left_proposal; i++)
+        precedes |= s_is_late (sim, key, &key->commands[i]);
+    return read->left_proposal && precedes;
 }
 
 /*  A read at rest comes long after each write, also after one that has failed. */
-static bool s_is_in_order (const redis_key_t *key, const redis_command_t *read)
+static bool s_is_in_order (const sim_t *sim, const redis_key_t *key, const redis_command_t *read)
 {
-    return (read->at_rest && !s_misses_proposal (key, read)) || !s_overlaps_write (key, read);
+    return (read->at_rest && !s_misses_proposal (sim, key, read)) || !s_overlaps_write (key, read);
 }
 
 /*  Returns true if the commands up to `until_us` have an order. With `read`, that is the only read
@@ -333,7 +338,7 @@ static bool s_has_order (const sim_t *sim, const redis_key_t *key, uint64_t unti
         if (read != NULL && one != read)
             ends = s_end_us (one) < read->began_us || (one < read && s_share_order (one, read));
         bool counts =
-            one->outcome == REDIS_READ && ends && read == NULL && s_is_in_order (key, one);
+            one->outcome == REDIS_READ && ends && read == NULL && s_is_in_order (sim, key, one);
         if (one != read && !counts && !(s_is_write (one) && one->began_us < until_us))
             continue;
         order_step_t step = {one, late, late, ends ? s_end_us (one) : UINT64_MAX, false, 0};
@@ -439,7 +444,7 @@ static void s_check_key (sim_t *sim, unsigned number)
         if (number != REDIS_TALLY && s_is_plain_write (one))
             s_count_freedoms (sim, key, one);
         if (number != REDIS_TALLY && one->at_rest)
-            exemptions_apply (sim, EXEMPT_OPEN_PROPOSAL, !s_is_in_order (key, one));
+            exemptions_apply (sim, EXEMPT_OPEN_PROPOSAL, !s_is_in_order (sim, key, one));
         if (number == REDIS_TALLY && !one->merged && !s_is (one, REDIS_ADD))
             s_check_tally (sim, key, one);
         else if (number != REDIS_TALLY && one->outcome == REDIS_READ &&
