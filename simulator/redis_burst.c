@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "burst.h"
 #include "gateways.h"
@@ -132,10 +133,18 @@ static uint32_t s_play_pool (sim_t *sim)
     s_grow (sim, size, SECOND_US / 200);
     size = self->workers;
     s_watch (sim, 2 * SECOND_US);
-    sim_measure (sim, "no-overload", checker_class_grade_cost (self->failed, 0, self->served),
-                 "%u commands of %u workers fail", self->failed, size);
+    /* A refused worker tries again at once, so the failures do not say how bad a miss is. */
+    grade_t miss = MAX (GRADE_MISSED, checker_class_grade_rate (self->served / 2, capacity));
+    sim_measure (sim, "no-overload", self->failed == 0 ? GRADE_MET : miss,
+                 "%u commands of %u workers fail, and %u are served", self->failed, size,
+                 self->served);
     s_grow (sim, 5 * size, 10);
     s_watch (sim, 2 * SECOND_US);
+    /* If the capacity was measured too low, those wait for less than 1.5 s. These wait for 2 s. */
+    if (self->failed == 0 && 4 * self->workers < 3 * self->served) {
+        s_grow (sim, self->served, 10);
+        s_watch (sim, 2 * SECOND_US);
+    }
     if (self->failed == 0)
         sim_fail (sim, "reached", "%u workers are no overload", self->workers);
     self->workers = size;

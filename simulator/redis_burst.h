@@ -1,8 +1,9 @@
 /*  redis_burst.h - a peak day behind Redis gateways (gateways.h), on the nodes of burst.h.
  *
  *  First a pool of workers keeps the nodes busy through one gateway. Each waits for its reply, for
- *  0.3 to 0.6 s. For two seconds, five times as many come. Then native puts arrive at several times
- *  the capacity, beside a sale through three gateways. Checkers:
+ *  0.3 to 0.6 s. For two seconds, five times as many come, and more if those are too few for an
+ *  overload. Then native puts arrive at several times the capacity, beside a sale through three
+ *  gateways. Checkers:
  *
  *  - `no-overload`: before the burst, no command of the pool fails.
  *  - `recovers`, `recovery-time`: after the burst, none fails any more (burst.h).
