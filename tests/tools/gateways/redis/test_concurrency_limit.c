@@ -71,3 +71,22 @@ Test (concurrency_limit, the_node_is_busy_and_its_queue_is_short)
                    wait_ms);
     }
 }
+
+Test (concurrency_limit, each_round_trip_of_late_answers_halves_the_window)
+{
+    concurrency_limit_request_t requests[32] = {0};
+    concurrency_limit_t limit;
+    concurrency_limit_init (&limit, 3000);
+    concurrency_limit_open (&limit, &requests[0], 1);
+    concurrency_limit_close (&limit, &requests[0], true, 2);
+    uint64_t now_ms = 2;
+    for (size_t expected = 32; expected >= 2; expected /= 2) {
+        size_t count = 0;
+        while (count < 32 && concurrency_limit_admits (&limit, LANE_SINGLE, now_ms))
+            concurrency_limit_open (&limit, &requests[count++], now_ms);
+        cr_assert_eq (count, expected, "the window has %zu places, and not %zu", count, expected);
+        now_ms += 300;
+        while (count > 0)
+            concurrency_limit_close (&limit, &requests[--count], true, now_ms);
+    }
+}

@@ -48,25 +48,35 @@ bool concurrency_limit_admits (concurrency_limit_t *self, lane_t lane, uint64_t 
     return !window->binds;
 }
 
+/*  Returns the limit without the part that is not in use. */
+static double s_used (const concurrency_limit_window_t *window)
+{
+    return MIN (window->limit, MAX ((double) window->count + 1, FIRST_COUNT));
+}
+
+/*  As in TCP, the answers of one round trip halve the window at most, because they all tell of the
+ *  same queue. Otherwise a few requests at one slow owner would fill it, and leave the others idle.
+ */
 void concurrency_limit_open (concurrency_limit_t *self, concurrency_limit_request_t *request,
                              uint64_t now_ms)
 {
     concurrency_limit_window_t *window = &self->windows[request->lane];
     request->sent_ms = now_ms;
+    request->min_limit = s_used (window) / 2;
     request->counts = true;
     TAILQ_INSERT_TAIL (&window->counted, request, link);
     window->count++;
 }
 
-static void s_shrink (concurrency_limit_window_t *window, double step)
+static void s_shrink (concurrency_limit_window_t *window, double step, double min)
 {
-    double used = MIN (window->limit, MAX ((double) window->count + 1, FIRST_COUNT));
-    window->limit = MAX (used - step, MIN_COUNT);
+    min = MAX (MIN (min, window->limit), MIN_COUNT);
+    window->limit = MAX (s_used (window) - step, min);
 }
 
 void concurrency_limit_shrink (concurrency_limit_t *self, lane_t lane)
 {
-    s_shrink (&self->windows[lane], VERY_LATE_STEP);
+    s_shrink (&self->windows[lane], VERY_LATE_STEP, MIN_COUNT);
 }
 
 static uint64_t s_allowance_ms (const concurrency_limit_t *self,
@@ -105,5 +115,6 @@ void concurrency_limit_close (concurrency_limit_t *self, concurrency_limit_reque
     }
     if (*late_ms == 0 || window->limit > MIN_COUNT)
         *late_ms = now_ms;
-    s_shrink (window, waited_ms <= 2 * allowance_ms ? LATE_STEP : VERY_LATE_STEP);
+    s_shrink (window, waited_ms <= 2 * allowance_ms ? LATE_STEP : VERY_LATE_STEP,
+              request->min_limit);
 }

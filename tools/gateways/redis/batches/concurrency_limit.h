@@ -33,6 +33,7 @@ typedef struct concurrency_limit_request {
     lane_t lane;
     concurrency_limit_kind_t kind;
     uint64_t sent_ms; /* 0: it is not open */
+    double min_limit; /* Its answer shrinks the window to this at most. */
     bool counts;
     TAILQ_ENTRY (concurrency_limit_request) link;
 } concurrency_limit_request_t;
@@ -61,7 +62,7 @@ void concurrency_limit_open (concurrency_limit_t *self, concurrency_limit_reques
 /*  Ends the request, if it is open. `served` is false after a failure. */
 void concurrency_limit_close (concurrency_limit_t *self, concurrency_limit_request_t *request,
                               bool served, uint64_t now_ms);
-/*  Shrinks a window as a very late answer does. */
+/*  Shrinks a window by the step of a very late answer. */
 void concurrency_limit_shrink (concurrency_limit_t *self, lane_t lane);
 
 #endif
