@@ -168,7 +168,10 @@ static void s_play_stall (sim_t *sim, stall_t stall)
         s_send (sim, i % 2, "SET", keys + i, " anna");
     s_await_replies (sim, GATEWAY_TIMEOUT_US);
     scene_pass (sim, 2);
-    uint64_t until_us = sim->now_us + scenario_between (rng, 8 * SECOND_US, 20 * SECOND_US);
+    /* Pings and expired requests pile up at a stalled replica, and each costs `service_us`. That
+     * prolongs the stall by up to half, and the sum must stay well below a session's 30 s. */
+    uint64_t max_us = (stall == STALL_REPLICA ? 14 : 20) * SECOND_US;
+    uint64_t until_us = sim->now_us + scenario_between (rng, 8 * SECOND_US, max_us);
     s_stall (sim, stall, until_us);
     for (uint32_t i = 0; i < VISITORS_COUNT; i++) {
         bool reads = i % VISITS_COUNT == VISIT_READS;
