@@ -89,7 +89,6 @@ typedef struct {
     unsigned unknown;      /* the slots that took no writes, by the rows of its coordinator */
     int struck[LIMIT_N];   /* by slot: the crashes and refusals (checkers/deliveries.h) */
     bool hint_lost;        /* A disk has lost a hint of it. */
-    bool measures;         /* It went to a distant home whose time was not known yet. */
     bool forfeit;          /* it was on so many lost disks that it may be gone */
     instant_t first;       /* the oldest version that it made */
     instant_t last;        /* and the newest */

@@ -26,6 +26,8 @@ void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64
             continue;
         attempt_state_t *attempt = quorum_add (self, row->slot, row->owner, false);
         attempt->unready = row->phase != SLOT_READY;
+        if (ring_is_distant (ring, row->owner))
+            attempt->far_us = ring_distance_us (ring, row->owner);
         if (!ring_reachable (ring, row->owner))
             attempt->result = RESULT_DOWN;
         quorum_identify (attempt, ring);

@@ -22,6 +22,7 @@ typedef struct {
     uint64_t node;
     uint64_t machine; /* its ring_machine; for a remote slot it may be 0 */
     uint64_t unit;    /* its ring_unit */
+    uint64_t far_us;  /* its ring_distance_us, if it is a distant owner; otherwise 0 */
     uint8_t slot;
     bool hint; /* a fallback: its hint for the slot is meant, not the slot itself */
     bool asked;

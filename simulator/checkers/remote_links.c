@@ -1,7 +1,6 @@
 /*  remote_links.c - see remote_links.h. */
 #include "remote_links.h"
 
-#include "actors/coordinator/coordinator_state.h"
 #include "backlogs.h"
 #include "exemptions.h"
 #include "membership.h"
@@ -22,16 +21,6 @@ static void s_check_purge (sim_t *sim, const node_t *self, const node_t *to, con
                       self->index + 1, purge->partition, i + 1);
 }
 
-/*  A coordinator that is no owner tries each owner as the home, until it knows that one's time. */
-static void s_note_mint (sim_t *sim, const node_t *self, const node_t *to, const mint_t *mint)
-{
-    const coordinator_t *coordinator = self->actors[ROLE_COORDINATOR].core;
-    const peer_entry_t *peer = peer_health_find (&coordinator->peer_health, to->view.node);
-    uint32_t put = history_put (&sim->history, mint->value);
-    if (put != NO_CHANGE && (peer == NULL || peer->rtt[PEER_HEALTH_QUICK].mean_us == 0))
-        sim->history.changes[put].measures = true;
-}
-
 void remote_links_sent (sim_t *sim, const node_t *self, const node_t *to, const message_t *message)
 {
     if (sim->plan.regions_count > 0 && message->type == MESSAGE_purge)
@@ -39,8 +28,6 @@ void remote_links_sent (sim_t *sim, const node_t *self, const node_t *to, const 
     if (self->site == to->site || sim->regions.begun_us == 0)
         return;
     backlogs_sent (sim, message);
-    if (sim->plan.distant_zone && message->type == MESSAGE_mint)
-        s_note_mint (sim, self, to, &message->mint);
     /* Repairs and hints have no versions. */
     sim->regions.crossings += message->type == MESSAGE_replicate &&
                               message->replicate.versions.count > 0 &&
@@ -74,11 +61,10 @@ void remote_links_answered (sim_t *sim, uint32_t index, status_t status)
         return;
     if (sim->plan.distant_zone && !writes) /* The last reads ask all owners, so none is local. */
         return;
-    bool measures = attempt->change != NO_CHANGE && sim->history.changes[attempt->change].measures;
     if (status != STATUS_OK && status != STATUS_NOT_FOUND && status != STATUS_TOO_MANY_SIBLINGS)
         sim_fail (sim, "available", "attempt %u, a local %s, was answered %s", index + 1,
                   op_name (attempt->op), status_name (status));
-    sim_measure (sim, "local", measures ? GRADE_MET : remote_links_grade (sim, took_us),
+    sim_measure (sim, "local", remote_links_grade (sim, took_us),
                  "attempt %u, a local %s, took %.3f s", index + 1, op_name (attempt->op),
                  (double) took_us / 1e6);
 }

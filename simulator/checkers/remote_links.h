@@ -2,8 +2,7 @@
  *
  *  - `available`: if only those links fail, a local request succeeds. A floor or a ticket may need
  *    another region.
- *  - `local`: it does so sooner than a frame could come back. Without regions, a put may be the
- *    first to show its coordinator that an owner is distant.
+ *  - `local`: it does so sooner than a frame could come back.
  *  - `crosses-once`: without faults, a write is sent to each remote region at most 1.3 times.
  *  - `near-rebuild`: a replaced disk is rebuilt without the remote owners.
  *  - `far-purge`: a purge has asked each member of each region, so a cut keeps tombstones.

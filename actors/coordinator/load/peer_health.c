@@ -153,11 +153,13 @@ uint64_t peer_health_timeout (const peer_health_t *self, uint64_t node, peer_hea
 
 enum { RANK_OWN, RANK_FAVOURITE, RANK_HEALTHY, RANK_SLOW, RANK_LACKING, RANK_SUSPECTED };
 
-/*  0 if the peer has never answered, so that it is asked once. */
-static uint64_t s_mean (const peer_health_t *self, uint64_t node)
+/*  A near peer that has never answered has 0, so that it is asked once. A distant one has its round
+ *  trip: to ask it would risk a request, and a busy link may never bring an answer in time. */
+static uint64_t s_mean (const peer_health_t *self, const attempt_state_t *attempt)
 {
-    const peer_entry_t *peer = peer_health_find (self, node);
-    return peer != NULL ? peer->rtt[PEER_HEALTH_QUICK].mean_us : 0;
+    const peer_entry_t *peer = peer_health_find (self, attempt->node);
+    uint64_t mean_us = peer != NULL ? peer->rtt[PEER_HEALTH_QUICK].mean_us : 0;
+    return mean_us != 0 ? mean_us : attempt->far_us;
 }
 
 static bool s_lacks (const peer_health_t *self, uint64_t node, uint64_t now_us)
@@ -205,7 +207,7 @@ void peer_health_order (const peer_health_t *self, uint64_t own, uint64_t favour
     bool backed_up = s_is_backed_up (self, own, quorum, now_us);
     for (size_t i = 0; i < count; i++) {
         const attempt_state_t *attempt = &quorum->items[i];
-        means[i] = s_mean (self, attempt->node);
+        means[i] = s_mean (self, attempt);
         if (attempt->node == own || attempt->result != RESULT_PENDING)
             continue;
         unmeasured |= means[i] == 0;

@@ -123,9 +123,9 @@ uint64_t peer_health_timeout (const peer_health_t *self, uint64_t node, peer_hea
 
 /*  Orders the slots of a new quorum. Last are suspected peers; before them, peers that may lack
  *  data, because their slot is not READY or they are just back; before them, peers that are much
- *  slower or farther than the fastest, by their times. A peer that has never answered counts as
- *  near. Otherwise the order stays, so `own`, this node, remains first unless one of these applies
- *  to it. `favourite` (0: none) is first of the other healthy peers. */
+ *  slower or farther than the fastest, by their times. A peer that has never answered is as far
+ *  as its `far_us`. Otherwise the order stays, so `own`, this node, remains first unless one of
+ *  these applies to it. `favourite` (0: none) is first of the other healthy peers. */
 void peer_health_order (const peer_health_t *self, uint64_t own, uint64_t favourite,
                         quorum_t *quorum, uint64_t now_us);
 

@@ -146,6 +146,29 @@ Test (peer_health, a_far_peer_is_asked_after_those_that_have_never_answered)
     peer_health_clear (&health);
 }
 
+Test (peer_health, a_distant_owner_is_last_before_it_has_ever_answered)
+{
+    settings_t settings = drive_settings (1, 3, 2, 2);
+    message_t *message = drive_snapshot (&settings, 3);
+    ring_t *ring = ring_new (&message->snapshot);
+    message_destroy (&message);
+    peer_status_t items[] = {{.node = 2, .reachable = true, .rtt_us = 160 * MS},
+                             {.node = 3, .reachable = true, .rtt_us = 1 * MS}};
+    ring_apply_peers (ring, &(peers_t){.peers = {.items = items, .count = 2}}, NOW_US);
+    peer_health_t health = {0};
+    for (int measured = 0; measured < 2; measured++) {
+        quorum_t quorum = {0};
+        quorum_init (&quorum, ring, 0, 0);
+        peer_health_order (&health, 9, 2, &quorum, NOW_US);
+        cr_assert_eq (quorum.count, 3);
+        cr_assert_eq (quorum.items[2].node, 2, "even as the favourite");
+        peer_health_answer (&health, 1, PEER_HEALTH_QUICK, 1 * MS);
+        peer_health_answer (&health, 3, PEER_HEALTH_QUICK, 1 * MS);
+    }
+    peer_health_clear (&health);
+    ring_destroy (&ring);
+}
+
 Test (peer_health, who_was_away_is_asked_after_those_who_were_there)
 {
     peer_health_t health = {0};
