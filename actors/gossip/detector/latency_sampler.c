@@ -45,6 +45,24 @@ static const member_t *s_target (const gossip_t *self, const watched_peer_t *pee
     return row;
 }
 
+/*  The `target` of a sample to this member. */
+static uint32_t s_node_of (const member_t *row)
+{
+    return (uint32_t) hash_bytes (machines_node_name (row)) | 1;
+}
+
+size_t latency_sampler_draw (rng_t *rng, const uint32_t *targets, size_t count)
+{
+    size_t chosen, shards;
+    do {
+        chosen = rng_below (rng, count);
+        shards = 0;
+        for (size_t i = 0; i < count; i++)
+            shards += targets[i] == targets[chosen];
+    } while (shards > 1 && rng_below (rng, shards) > 0);
+    return chosen;
+}
+
 /*  Returns a random target, or NULL if there is none. */
 static const watched_peer_t *s_choose (gossip_t *self)
 {
@@ -55,7 +73,11 @@ static const watched_peer_t *s_choose (gossip_t *self)
         if (s_target (self, &detector->items[i]) != NULL)
             nodes[count++] = detector->items[i].node;
     count = neighbours_select (self->node, detector->count, nodes, count);
-    uint64_t node = count > 0 ? nodes[rng_below (&self->rng, count)] : 0;
+    uint32_t *targets = memory_new (count, sizeof *targets);
+    for (size_t i = 0; i < count; i++)
+        targets[i] = s_node_of (cluster_state_member (&self->table, nodes[i]));
+    uint64_t node = count > 0 ? nodes[latency_sampler_draw (&self->rng, targets, count)] : 0;
+    free (targets);
     free (nodes);
     return failure_detector_find (detector, node);
 }
@@ -104,7 +126,7 @@ bool latency_sampler_take (gossip_t *self, uint64_t node, const probe_reply_t *r
         sampler->alert_us = self->now_us + RECENT_US;
     if (node != sampler->asked || reply->sent_us != sampler->sent_us)
         return false;
-    s_record (sampler, (uint32_t) hash_bytes (machines_node_name (row)) | 1, took_us, self->now_us);
+    s_record (sampler, s_node_of (row), took_us, self->now_us);
     s_rest (self);
     return true;
 }

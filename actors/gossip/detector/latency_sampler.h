@@ -13,6 +13,7 @@
 #define CARTWHEEL_LATENCY_SAMPLER_H
 
 #include "core/effects.h"
+#include "core/rng.h"
 
 #define LATENCY_SAMPLER_COUNT 256u
 
@@ -44,6 +45,10 @@ typedef struct {
     latency_report_t report;
 } latency_sampler_t;
 
+/*  `targets` are those of `count` members, at least one. Returns the index of a random member. All
+ *  nodes are equally likely: if one with many shards took most samples and were left out, few
+ *  would count, and this member would seem healthier than its peers. */
+size_t latency_sampler_draw (rng_t *rng, const uint32_t *targets, size_t count);
 /*  Sends a sample if one is due, and sets the next tick. `said` is what a probe reports. */
 void latency_sampler_tick (gossip_t *self, const probe_t *said, effects_t *effects);
 /*  Call with each probe_reply. Returns true if it answers the open sample. */

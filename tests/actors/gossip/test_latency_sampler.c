@@ -1,4 +1,4 @@
-/*  test_latency_sampler.c - which samples count. The story `slow-node` tests how they are taken. */
+/*  test_latency_sampler.c - where samples go, and which count. See also the story `slow-node`. */
 #include <criterion/criterion.h>
 
 #include "actors/gossip/detector/latency_sampler.h"
@@ -36,4 +36,19 @@ Test (latency_sampler, own_delays_count_until_they_are_old)
     cr_assert (sampler.report.late_probes == 10 && sampler.report.late_ms == 0);
     latency_sampler_beat (&sampler, 32 * SECOND_US);
     cr_assert_eq (sampler.report.probes, 0);
+}
+
+Test (latency_sampler, a_node_with_many_shards_gets_no_more_samples)
+{
+    const uint32_t targets[] = {1, 3, 1, 1, 5, 1, 5};
+    const unsigned expected[] = {1000, 4000, 1000, 1000, 2000, 1000, 2000};
+    enum { COUNT = sizeof targets / sizeof *targets };
+    unsigned drawn[COUNT] = {0};
+    rng_t rng;
+    rng_seed (&rng, 1);
+    for (unsigned i = 0; i < 12000; i++)
+        drawn[latency_sampler_draw (&rng, targets, COUNT)]++;
+    for (size_t i = 0; i < COUNT; i++)
+        cr_expect (drawn[i] + 200 > expected[i] && drawn[i] < expected[i] + 200,
+                   "member %zu has %u samples", i, drawn[i]);
 }
