@@ -287,6 +287,7 @@ key_details_t key_copy_details (bytes_t state, int64_t now_ms)
     const view_item_t *newest = NULL;
     for (const view_item_t *item = all.items; item < all.items + all.count; item++) {
         key_type_t type = s_read_name (item->field, &(bytes_t){0});
+        details.mixed |= type != KEY_NONE && newest && type != details.newest;
         if (type == KEY_NONE || (newest && !view_item_is_newer (item, newest)))
             continue;
         newest = item;

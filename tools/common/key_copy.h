@@ -29,6 +29,7 @@ typedef struct {
 /*  The facts of a key's whole state that the reply to a get lacks. */
 typedef struct {
     key_type_t newest; /* the type of the newest version */
+    bool mixed;        /* Its versions have several types. */
     /* The key has no expiry time, so one in the reply is a value's `ttl`. */
     bool value_expires;
     uint64_t expiry_ms; /* the result of key_copy_find_own_expiries; 0: it was not called */

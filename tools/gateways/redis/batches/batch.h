@@ -27,6 +27,7 @@ typedef struct {
     bool reads_one_node;     /* See doubtful_read.h. */
     key_details_t details;
     bool reads_details; /* A second read fetches the key's raw state, for `details`. */
+    uint8_t rereads;    /* The key has changed so often between those two reads. */
     bool catching_up;   /* A reply has said that the key's owners are catching up. */
     bool bypasses_turn; /* It has begun while the key waited for its turn. */
     fast_path_t fast_path;

@@ -30,8 +30,9 @@
 #include "key_turn.h"
 #include "fast_path.h"
 
-#define REPEATS_COUNT 8u   /* max repeats of a batch after FAILURE_KEY_CHANGED */
-#define REQUEST_MIN_MS 500 /* A request gets so much time even if a job's wait is nearly over. */
+#define REREADS_MAX_COUNT 3u /* of a key that changes between its read and that of its details */
+#define REPEATS_COUNT 8u     /* max repeats of a batch after FAILURE_KEY_CHANGED */
+#define REQUEST_MIN_MS 500   /* A request gets so much time even if a job's wait is nearly over. */
 
 /* ---- requests ---- */
 
@@ -546,6 +547,15 @@ static bool s_hides_type (const batch_t *self)
            fast_path_hides_members (self->queue, self->job_count, &self->copy);
 }
 
+/*  Returns true if the key has lost one of its types between the read and that of its details. The
+ *  newest type is then that of a later write, and would select items that were never visible. The
+ *  details may also come from an owner that stays behind, so the repetitions have a limit. */
+static bool s_has_outdated_types (batch_t *self)
+{
+    return self->reads_details && self->copy.mixed_types && !self->details.mixed &&
+           self->rereads++ < REREADS_MAX_COUNT;
+}
+
 /*  Handles a read that lacks an earlier write. Returns true if the batch has ended for that. */
 static bool s_refuse_stale_read (batch_t *self)
 {
@@ -599,7 +609,7 @@ static void s_run (batch_t *self)
 {
     assert (TAILQ_EMPTY (&self->taken));
     key_copy_init (&self->copy, &self->read, self->details, s_now_ms (self));
-    if (s_hides_type (self)) {
+    if (s_hides_type (self) || s_has_outdated_types (self)) {
         s_read_all_items (self);
         return;
     }
