@@ -7,7 +7,7 @@
 #include <sys/socket.h>
 
 #include "core/hash.h"
-#include "core/key/context.h"
+#include "core/key/object.h"
 #include "messages/memory.h"
 #include "tests/tools/command_line.h"
 #include "tools/gateways/redis/connection.h"
@@ -140,6 +140,30 @@ static get_reply_t s_key (const char *text)
     return got;
 }
 
+static get_reply_t s_state (const char *fields)
+{
+    object_t state = {0};
+    for (uint64_t actor = 1; *fields == ' '; actor++) {
+        bytes_t field = bytes_view (fields + 1, strcspn (fields + 1, " "));
+        fields += 1 + field.size;
+        object_t result;
+        context_t reply;
+        write_t write = {.context = &(context_t){0},
+                         .field = bytes_equal (field, bytes_text ("=")) ? (bytes_t){0} : field,
+                         .value = bytes_text ("v"),
+                         .dot = {actor, 1},
+                         .hlc = actor};
+        object_mint (&state, &write, &result, &reply);
+        context_clear (&reply);
+        object_clear (&state);
+        state = result;
+    }
+    get_reply_t got = {0};
+    GIVE (get_reply, &got, object, object_encode (&state));
+    object_clear (&state);
+    return got;
+}
+
 /*  The client library reads the reply to a write, as it would that of a node. */
 static void s_give_written (order_t *order, data_request_t *decoded, const char *status)
 {
@@ -235,7 +259,7 @@ static void s_answer (order_t *order, const char *text)
         return;
     }
     if (order->call.status == CW_OK && order->call.op == CW_GET)
-        decoded.reply.got = s_key (text);
+        decoded.reply.got = order->whole ? s_state (text + strlen ("state")) : s_key (text);
     else if (order->call.status == CW_OK)
         s_give_written (order, &decoded, text);
     if (hinted)

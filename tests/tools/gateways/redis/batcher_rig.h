@@ -22,6 +22,7 @@
  *      a is clogged      Too many replies wait behind its oldest command, until `a is unclogged`.
  *      <- tag 7 =5       The oldest open request is answered with a key as in redis_rig.h.
  *      <- tag 7.1 =5     Likewise, after a plain write: the revision is still 7.
+ *      <- state f =      A get of the raw state finds these fields, oldest first; `=`: a string.
  *      <- changed        It ends with this status, and perhaps a reason. `ok` is for a write,
  *                        which gives the key the tag 99.
  *      <- late timeout   It fails although the key has a majority.

@@ -139,6 +139,23 @@ Test (batcher, a_key_that_expires_under_a_batch_is_read_again)
     BATCHER_RIG_RUN (cases);
 }
 
+#define TWO_TYPES "<- =5 f=1 g=1 | -> get k | "
+#define HLEN_K "a> HLEN k | -> get k | " TWO_TYPES TWO_TYPES
+
+Test (batcher, a_key_of_two_types_shows_the_one_that_was_newest_in_its_read)
+{
+    static const batcher_case_t cases[] = {
+        {"the string", HLEN_K "<- state f g = | a< -WRONGTYPE ..."},
+        {"the hash", HLEN_K "<- state = f g | a< :2"},
+        {"a new hash has replaced both", HLEN_K "<- state h | -> get k | <- h=1 | a< :1"},
+        {"both were deleted", HLEN_K "<- state | -> get k | <- none | a< :0"},
+        {"an owner stays behind",
+         HLEN_K "<- state f | -> get k | " TWO_TYPES "<- state f | -> get k | " TWO_TYPES
+                "<- state f | -> get k | " TWO_TYPES "<- state f | a< :2"},
+    };
+    BATCHER_RIG_RUN (cases);
+}
+
 Test (batcher, a_late_answer_serves_only_earlier_commands)
 {
     static const batcher_case_t cases[] = {
