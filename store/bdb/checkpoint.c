@@ -48,15 +48,6 @@ static _Thread_local struct {
     int error;
 } s_running;
 
-static int s_begin_to_write (void)
-{
-    int error = 0;
-    for (size_t i = 0; i < s_running.checkpoint->count && !error; i++)
-        if (s_running.files[i] >= 0)
-            error = io_error_note (io_error_write_out (s_running.files[i], 0, 0, false));
-    return error;
-}
-
 static int s_flush_log (DB_ENV *env, unsigned max)
 {
     int error = 0;
@@ -187,7 +178,7 @@ static void s_between_slices (void)
     if (!late)
         s_sleep (0, s_running.pause_us);
     if (!s_running.error)
-        s_running.error = s_begin_to_write ();
+        s_running.error = io_error_write_out_all (s_running.files, s_running.checkpoint->count);
     if (!s_running.error)
         s_running.error = s_flush_log (s_running.checkpoint->env, late ? 1 : FLUSHES_MAX);
 }

@@ -53,3 +53,12 @@ int io_error_write_out (int file, off_t offset, off_t size, bool wait)
         flags |= SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WAIT_AFTER;
     return s_sync_range (file, offset, size, flags);
 }
+
+int io_error_write_out_all (const int *files, size_t count)
+{
+    int error = 0;
+    for (size_t i = 0; i < count && !error; i++)
+        if (files[i] >= 0)
+            error = io_error_note (io_error_write_out (files[i], 0, 0, false));
+    return error;
+}

@@ -30,5 +30,8 @@ int io_error_write_out (int file, off_t offset, off_t size, bool wait);
 /*  Returns such an errno for a write-back that has failed since this descriptor was last asked. It
  *  starts and awaits none. */
 int io_error_of_write_back (int file);
+/*  Starts the write-back of a store's whole files, except those that are -1, and does not await it.
+ *  Records and returns an error as io_error_note does. */
+int io_error_write_out_all (const int *files, size_t count);
 
 #endif

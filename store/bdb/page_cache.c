@@ -272,11 +272,7 @@ int page_cache_watch_check (page_cache_watch_t *self)
 
 int page_cache_watch_write_out (const page_cache_watch_t *self)
 {
-    int error = 0;
-    for (int i = 0; i < STORE_DATABASES && !error; i++)
-        if (self->files[i] >= 0)
-            error = io_error_note (io_error_write_out (self->files[i], 0, 0, false));
-    return error;
+    return io_error_write_out_all (self->files, STORE_DATABASES);
 }
 
 void page_cache_watch_clear (page_cache_watch_t *self)
