@@ -88,6 +88,8 @@
     FIELDS_FENCED (F, L)                                                                 \
     TAIL_read_reply (F, L, R)
 
+#define BEGUN_REPEATED_MS 1u /* mint_t.begun_ms of a write that may have another try */
+
 #define TAIL_mint(F, L, R)                                                                 \
     F (U64, ends, 0, UINT64_MAX) /* of the value: ms since 1970; 0: never */               \
     F (BIN, field, 0, LIMIT_FIELD_BYTES) /* that is written; empty: the key's own value */ \

@@ -19,7 +19,7 @@ void repeats_describe (const coordinator_t *self, operation_t *operation,
     repeats->wants_witnesses |= repeats->may_have_twin;
     mint->state_wanted |= repeats->wants_witnesses;
     /* The time of a repeated put's first try is not known, so it gets the earliest time, 1. */
-    mint->begun_ms = repeats->wants_witnesses ? 1 : repeats->begun_ms;
+    mint->begun_ms = repeats->wants_witnesses ? BEGUN_REPEATED_MS : repeats->begun_ms;
 }
 
 bool repeats_witness (coordinator_t *self, operation_t *operation)

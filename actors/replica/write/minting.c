@@ -14,8 +14,6 @@
 #include "key_limits.h"
 #include "actors/replica/older_copy.h"
 
-#define BEGUN_REPEATED_MS 1u /* mint_t.begun_ms of a write that may have another try */
-
 /*  Decodes the changes. Returns false if they are malformed, or do not fit the mint. */
 static bool s_open_changes (minting_t *minting)
 {
