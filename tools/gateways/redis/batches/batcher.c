@@ -550,10 +550,10 @@ static bool s_hides_type (const batch_t *self)
 /*  Returns true if the key has lost one of its types between the read and that of its details. The
  *  newest type is then that of a later write, and would select items that were never visible. The
  *  details may also come from an owner that stays behind, so the repetitions have a limit. */
-static bool s_has_outdated_types (batch_t *self)
+static bool s_has_outdated_types (const batch_t *self)
 {
     return self->reads_details && self->copy.mixed_types && !self->details.mixed &&
-           self->rereads++ < REREADS_MAX_COUNT;
+           self->rereads < REREADS_MAX_COUNT;
 }
 
 /*  Handles a read that lacks an earlier write. Returns true if the batch has ended for that. */
@@ -609,7 +609,9 @@ static void s_run (batch_t *self)
 {
     assert (TAILQ_EMPTY (&self->taken));
     key_copy_init (&self->copy, &self->read, self->details, s_now_ms (self));
-    if (s_hides_type (self) || s_has_outdated_types (self)) {
+    bool outdated = s_has_outdated_types (self);
+    self->rereads += outdated;
+    if (outdated || s_hides_type (self)) {
         s_read_all_items (self);
         return;
     }
