@@ -314,10 +314,12 @@ static unsigned s_effects (const redis_key_t *key, const redis_command_t *comman
 static bool s_misses_proposal (const sim_t *sim, const redis_key_t *key,
                                const redis_command_t *read)
 {
+    if (!read->left_proposal)
+        return false;
     bool precedes = key->uses & REDIS_EXPIRY;
-    for (size_t i = 0; i < key->count && read->left_proposal; i++)
+    for (size_t i = 0; i < key->count; i++)
         precedes |= s_is_late (sim, key, &key->commands[i]);
-    return read->left_proposal && precedes;
+    return precedes;
 }
 
 /*  A read at rest comes long after each write, also after one that has failed. */
@@ -352,9 +354,9 @@ static bool s_has_order (const sim_t *sim, const redis_key_t *key, uint64_t unti
     }
     bool found = s_search (&search, (UINT64_C (1) << search.count) - 1, &(redis_state_t){0});
     free (search.dead_ends);
-    return exemptions_apply (sim, EXEMPT_NO_VERDICT,
-                             found && search.dead_ends_count > DEAD_ENDS_COUNT / 2) ||
-           found;
+    exemptions_apply (sim, EXEMPT_NO_VERDICT,
+                      found && search.dead_ends_count > DEAD_ENDS_COUNT / 2);
+    return found;
 }
 
 /* ---- the tally ---- */

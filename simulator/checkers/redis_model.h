@@ -18,7 +18,7 @@
 #define REDIS_OK (INT64_MIN + 1)
 #define REDIS_WRONGTYPE (INT64_MIN + 2)
 
-/*  What a command uses, as bits. The first four are also the types of a key. */
+/*  A command uses these features of a key, as bits. The first four are also the key's types. */
 enum { REDIS_STRING = 1, REDIS_HASH = 2, REDIS_SET_TYPE = 4, REDIS_ZSET = 8, REDIS_EXPIRY = 16 };
 
 /*  VERB (name, what it uses, text). In the text, @ is the key, # the item, $ the argument, and ~
