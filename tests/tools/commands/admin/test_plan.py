@@ -120,7 +120,8 @@ class Commands(ClusterCase):
         first = cluster.nodes[0]
         for number in range(60):
             self.assertEqual(ask(first, op="put", key=b"%d" % number, value=bytes(100000))["status"], "ok")
-        self.assertIn(b"\ntime: about 1 s at repair/rate, ", self.run_on(first, "plan", "join", "node3").out)
+        #  A plan uses the store's last report of its size, which may be older than all of these puts.
+        wait_for(lambda: b"\ntime: about 1 s at repair/rate, " in self.run_on(first, "plan", "join", "node3").out, "an estimate of the time")
         self.assertNotIn(b"time remaining", self.run_on(first, "status").out)
         for node in cluster.nodes:
             self.run_on(node, "pause", "transfers")
