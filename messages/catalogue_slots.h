@@ -203,7 +203,9 @@
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1) \
     F (U32, limit, 0, LIMIT_DISCARD_RECORDS) /* records; 0: as many as allowed */
 
-#define TAIL_discard_reply(F, L, R) F (U32, deleted, 0, LIMIT_DISCARD_RECORDS) /* records */
+#define TAIL_discard_reply(F, L, R)                          \
+    F (U32, deleted, 0, LIMIT_DISCARD_RECORDS) /* records */ \
+    F (U64, bytes, 0, UINT64_MAX)              /* of those records */
 #define FIELDS_discard_reply(F, L, R)                               \
     F (U64, request, 0, UINT64_MAX)                                 \
     F (BOOL, done, 0, 1) /* nothing is left, or it is ours again */ \

@@ -380,10 +380,10 @@ static void s_peers (antientropy_t *self, const event_t *event, effects_t *effec
     s_review (self, event, effects);
 }
 
-/*  Applies the allowance. Its floor holds only while a slot is copied or discarded. */
+/*  Applies the allowance. Its floor holds only while a slot is copied, or discarded in a hurry. */
 static void s_limit (antientropy_t *self)
 {
-    bool moves = cleanup_discards (&self->cleanup);
+    bool moves = cleanup_needs_floor (&self->cleanup);
     for (size_t i = 0; i < self->count && !moves; i++)
         moves = self->comparisons[i]->direction != DIRECTION_BOTH;
     if (self->allowance.slices > 0)
@@ -406,6 +406,7 @@ static void s_allowance (antientropy_t *self, const event_t *event, effects_t *e
     if (self->ring == NULL)
         return;
     purge_pace_allow (&self->purges.pace, allowance, self->ring, event->now_us);
+    cleanup_allow (&self->cleanup, allowance, self->ring, self->purges.pace.disk_low_here);
     s_review (self, event, effects);
 }
 

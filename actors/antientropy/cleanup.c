@@ -14,6 +14,10 @@
 #define SNAPSHOT_US 1000000u  /* The replica may learn of a new ring this much later. */
 #define OURS UINT64_MAX       /* This value in `left_us` means that the node has a slot there. */
 
+#define YIELD_US 300000000u     /* half the time after which a purge counts as overdue */
+#define YIELD_DIVISOR 32u       /* Deletes that yield keep this part of `repair/rate`. */
+#define SERIES_GAP_US 60000000u /* After so long without a delete, a new series begins. */
+
 void cleanup_clear (cleanup_t *self)
 {
     free (self->left_us);
@@ -92,6 +96,43 @@ void cleanup_report (const cleanup_t *self, repair_progress_t *progress)
     progress->unsent = self->unsent;
 }
 
+/* ---- the pace ---- */
+
+void cleanup_allow (cleanup_t *self, const allowance_t *allowance, const ring_t *ring,
+                    bool disk_low)
+{
+    /* A leave waits for the deletes. So does the lag of regions, because the next partitions are
+     * compared only after them. */
+    self->yields = !disk_low && !s_leaves (ring) && !ring_has_regions (ring) &&
+                   self->last_discard_us - self->first_discard_us < YIELD_US;
+    rate_limit_set (&self->yield_limit,
+                    rate_limit_floor (allowance->slices, allowance->rate / YIELD_DIVISOR));
+}
+
+bool cleanup_needs_floor (const cleanup_t *self)
+{
+    for (size_t i = 0; i < CLEANUP_TASKS_COUNT && !self->yields; i++)
+        if (self->tasks[i].phase == CLEANUP_DISCARDS)
+            return true;
+    return false;
+}
+
+static rate_limit_t *s_discard_limit (cleanup_t *self, const repair_env_t *env)
+{
+    return self->yields ? &self->yield_limit : &env->in_flight->rate_limit;
+}
+
+static void s_charge (cleanup_t *self, const discard_reply_t *reply, const repair_env_t *env)
+{
+    size_t bytes = (size_t) reply->deleted * RATE_LIMIT_DELETE_BYTES;
+    if (self->yields)
+        bytes += (size_t) reply->bytes;
+    rate_limit_spend (s_discard_limit (self, env), bytes, env->now_us);
+    if (self->last_discard_us == 0 || env->now_us - self->last_discard_us > SERIES_GAP_US)
+        self->first_discard_us = env->now_us;
+    self->last_discard_us = env->now_us;
+}
+
 /* ---- the work ---- */
 
 /*  Whether a slot does not move: it is vacant, or READY, or its rebuild waits for this node's
@@ -146,9 +187,9 @@ static void s_ask (cleanup_t *self, repair_env_t *env)
 }
 
 /*  Has the next records deleted, now or when the rate limit allows it. */
-static void s_discard (cleanup_task_t *task, repair_env_t *env)
+static void s_discard (cleanup_t *self, cleanup_task_t *task, repair_env_t *env)
 {
-    const rate_limit_t *limit = &env->in_flight->rate_limit;
+    const rate_limit_t *limit = s_discard_limit (self, env);
     if (!rate_limit_is_free (limit, env->now_us)) {
         task->due_us = rate_limit_wake_us (limit, env->now_us);
         return;
@@ -185,7 +226,7 @@ static void s_next_owner (cleanup_t *self, cleanup_task_t *task, repair_env_t *e
              !s_waits (self, task, env)) {
         task->phase = CLEANUP_DISCARDS;
         s_note_compared (self, task, env->ring);
-        s_discard (task, env);
+        s_discard (self, task, env);
     } else
         task->phase = CLEANUP_FREE;
 }
@@ -198,7 +239,7 @@ static bool s_advance (cleanup_t *self, cleanup_task_t *task, bool open, repair_
     if (task->phase == CLEANUP_COMPARES)
         return false;
     if (task->phase == CLEANUP_DISCARDS && task->due_us <= env->now_us)
-        s_discard (task, env);
+        s_discard (self, task, env);
     if (task->phase == CLEANUP_SEEKS_OWNER)
         s_next_owner (self, task, env, pair);
     while (open && task->phase == CLEANUP_FREE && self->count > 0) {
@@ -214,14 +255,6 @@ static bool s_is_busy (const cleanup_t *self)
         if (self->tasks[i].phase != CLEANUP_FREE)
             return true;
     return self->count > 0;
-}
-
-bool cleanup_discards (const cleanup_t *self)
-{
-    for (size_t i = 0; i < CLEANUP_TASKS_COUNT; i++)
-        if (self->tasks[i].phase == CLEANUP_DISCARDS)
-            return true;
-    return false;
 }
 
 void cleanup_scan (cleanup_t *self, repair_env_t *env)
@@ -265,13 +298,12 @@ static void s_pause (cleanup_t *self, const repair_env_t *env)
 /*  Records were deleted, so more may be due. */
 static void s_discarded (cleanup_t *self, const discard_reply_t *reply, const repair_env_t *env)
 {
-    rate_limit_t *limit = &env->in_flight->rate_limit;
     for (size_t i = 0; i < CLEANUP_TASKS_COUNT; i++) {
         cleanup_task_t *task = &self->tasks[i];
         if (task->phase != CLEANUP_DISCARDS || task->request == 0 ||
             task->request != reply->request)
             continue;
-        rate_limit_spend (limit, (size_t) reply->deleted * RATE_LIMIT_DELETE_BYTES, env->now_us);
+        s_charge (self, reply, env);
         task->phase = reply->done ? CLEANUP_FREE : CLEANUP_DISCARDS;
         task->due_us = self->due_us = env->now_us;
     }

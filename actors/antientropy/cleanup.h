@@ -9,6 +9,11 @@
  *  A scan costs a search in the store for each partition of other nodes. Only a change of the
  *  ring leaves records behind, so scans become rare while the ring stays and they find nothing.
  *
+ *  After a join, all former owners delete at once, and each large record dirties a page of its own.
+ *  At `repair/rate` that would fill their disks' queues, and no quorum could hide the delay. So
+ *  deletes yield to clients: they have a rate limit of their own, with a small part of that floor.
+ *  They yield for five minutes at most, because a leftover record holds back its key's purge.
+ *
  *  If a new owner has lost its disk, such a record may be a write's last copy. So other regions lag
  *  until it is compared (coordinator/reports/lag.h).
  */
@@ -46,6 +51,10 @@ typedef struct {
     uint64_t due_us;                /* of the next scan, which also waits for all tasks */
     uint64_t pause_us;              /* after the scan that is under way, or the next one */
     uint64_t await_owners_until_us; /* for owners out of reach; 0: none was awaited */
+    bool yields;                    /* Deletes use `yield_limit`, and not the limit of copies. */
+    rate_limit_t yield_limit;       /* It is charged for the bytes of the records too. */
+    uint64_t first_discard_us;      /* of the present series of deletes */
+    uint64_t last_discard_us;       /* 0: there was none yet */
     /* With regions, this owned array tells for each partition since when the node may hold records
      * that the new owners lack. 0 means that it holds none. */
     uint64_t *left_us;
@@ -60,8 +69,12 @@ bool cleanup_next (cleanup_t *self, repair_env_t *env, pair_t *pair);
 /*  Asks the replica which partitions have leftover records, if a scan is due. Call it even while
  *  transfers are paused, because the lag depends on the answer. */
 void cleanup_scan (cleanup_t *self, repair_env_t *env);
-/*  Returns true while records are being deleted. */
-bool cleanup_discards (const cleanup_t *self);
+/*  Decides whether deletes yield, and sets their pace. They do not if this node is short of
+ *  space (`disk_low`), if it leaves, or if the cluster has regions. */
+void cleanup_allow (cleanup_t *self, const allowance_t *allowance, const ring_t *ring,
+                    bool disk_low);
+/*  Returns true while records are being deleted, unless the deletes yield. */
+bool cleanup_needs_floor (const cleanup_t *self);
 /*  Fills in `orphans_us` and `unsent`. */
 void cleanup_report (const cleanup_t *self, repair_progress_t *progress);
 /*  The comparison has ended. `done`: the peer has all records. */

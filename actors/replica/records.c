@@ -590,8 +590,7 @@ static int s_discard_one (records_t *self, const batch_t *batch, size_t index)
     return rc;
 }
 
-int records_discard (records_t *self, uint32_t partition, uint32_t limit, uint32_t *deleted,
-                     bool *done)
+int records_discard (records_t *self, uint32_t partition, uint32_t limit, discard_reply_t *reply)
 {
     uint8_t first_data[RECORD_KEY_BYTES], end_data[RECORD_KEY_BYTES];
     bytes_t first, end;
@@ -600,13 +599,15 @@ int records_discard (records_t *self, uint32_t partition, uint32_t limit, uint32
     batch->limit = limit > 0 && limit < LIMIT_DISCARD_RECORDS ? limit : LIMIT_DISCARD_RECORDS;
     int rc =
         store_scan (self->store, STORE_DATA, first, end, RECORD_HEADER_BYTES, s_gather_one, batch);
+    reply->bytes = 0;
     for (size_t i = 0; i < batch->count; i++) {
         if (rc == STORE_OK)
             rc = s_discard_one (self, batch, i);
+        reply->bytes += batch->whole[i] ? RECORD_HEADER_BYTES + batch->headers[i].bytes : 0;
         bytes_clear (&batch->keys[i]);
     }
-    *deleted = (uint32_t) batch->count;
-    *done = !batch->more;
+    reply->deleted = (uint32_t) batch->count;
+    reply->done = !batch->more;
     free (batch);
     return rc;
 }

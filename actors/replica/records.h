@@ -112,9 +112,8 @@ int records_drop (records_t *self, place_t place);
 int records_set_damaged (records_t *self, place_t place, dot_t dot);
 
 /*  Deletes at most `limit` (0: LIMIT_DISCARD_RECORDS) records of a partition in the open batch.
- *  Sets `deleted` to their number; `done`: none is left. STORE_OK or STORE_FAILED. */
-int records_discard (records_t *self, uint32_t partition, uint32_t limit, uint32_t *deleted,
-                     bool *done);
+ *  Sets `deleted`, `bytes` and `done` of the reply. STORE_OK or STORE_FAILED. */
+int records_discard (records_t *self, uint32_t partition, uint32_t limit, discard_reply_t *reply);
 /*  Sets or clears the STABLE flag of an intact record, in the open batch. Returns as
  *  records_save. */
 int records_set_stable (records_t *self, place_t place, const stored_t *before, bool stable);

@@ -41,8 +41,7 @@ int discard_partition (replica_t *self, const message_t *message, effects_t *eff
     if (partition < self->settings.partitions && replica_has_left (self, partition)) {
         int rc = records_probe_first (&self->records, partition, LIMIT_DISCARD_RECORDS + 1);
         if (rc == STORE_OK)
-            rc = records_discard (&self->records, partition, message->discard.limit,
-                                  &result.deleted, &result.done);
+            rc = records_discard (&self->records, partition, message->discard.limit, &result);
         if (rc != STORE_OK)
             return rc;
         if (result.done)

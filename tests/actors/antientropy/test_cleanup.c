@@ -2,12 +2,15 @@
  */
 #include "antientropy_rig.h"
 
+#include "actors/antientropy/cleanup.h"
 #include "core/capabilities.h"
 
 #define COUNT 100u
 #define SLICE 16u /* records that are deleted at once */
 
 /* ---- the replica here ---- */
+
+static uint64_t s_record_bytes; /* that it reports for each deleted record */
 
 /*  Whether a slot of the partition is ours, or on its way to us. */
 static bool s_concerns (const rig_t *rig, uint32_t partition)
@@ -67,6 +70,7 @@ static message_t *s_discard (rig_t *rig, const discard_t *discard)
     reply->discard_reply.request = discard->request;
     reply->discard_reply.done = slice == count;
     reply->discard_reply.deleted = (uint32_t) slice;
+    reply->discard_reply.bytes = slice * s_record_bytes;
     return reply;
 }
 
@@ -228,6 +232,82 @@ Test (cleanup, the_rate_limit_counts_the_deleted_records)
     }
     cr_assert_float_eq (deleting_ms, wanted_ms, 20, "%u ms, not %.0f", deleting_ms, wanted_ms);
     rig_close (&rig);
+}
+
+/*  Starts a node with about 500 leftover records of that size, and the default `repair/rate`. */
+static void s_open_large (rig_t *rig, uint64_t record_bytes)
+{
+    s_prepare (rig);
+    s_record_bytes = record_bytes;
+    rig->rate = 32u << 20;
+    for (unsigned i = 0; i < 10 * COUNT; i++)
+        for (uint64_t node = 1; node <= 3; node++)
+            rig_write (rig, node, i, 1);
+}
+
+/*  Returns the seconds from the first delete to the last, in steps of `step_us`. */
+static double s_time_deletes (rig_t *rig, uint32_t slices, uint64_t step_us)
+{
+    uint64_t deleting_us = 0;
+    rig_start (rig);
+    for (unsigned i = 0; i < 1000 && s_left (rig) > 0; i++) {
+        rig_peers (rig);
+        rig_allow (rig, slices, false, false);
+        rig_run (rig, step_us);
+        deleting_us += rig->nodes[1].asked[MESSAGE_discard] > 0 ? step_us : 0;
+    }
+    cr_assert_eq (s_left (rig), 0);
+    rig_close (rig);
+    return (double) deleting_us / SECOND;
+}
+
+/*  A 32nd of the rate needs two slices. Further slices of the allowance count as usual. */
+Test (cleanup, deletes_yield_to_clients)
+{
+    for (uint32_t slices = 1; slices <= 4; slices *= 4) {
+        rig_t rig;
+        s_open_large (&rig, 4000);
+        double wanted = (double) s_left (&rig) * (4000 + 128) / (slices == 1 ? 2 : 4) / 655360;
+        double took = s_time_deletes (&rig, slices, 10000);
+        cr_assert_float_eq (took, wanted, 0.1, "%.2f s, not %.2f", took, wanted);
+    }
+}
+
+Test (cleanup, deletes_do_not_yield_when_idle_or_leaving_or_with_regions)
+{
+    for (unsigned cause = 0; cause < 3; cause++) {
+        rig_t rig;
+        s_open_large (&rig, 4000);
+        if (cause == 1)
+            rig.ring->snapshot.members.items[0].state = MEMBER_LEAVING;
+        if (cause == 2)
+            rig.ring->snapshot.identity.used |= CAPABILITY_REGIONS;
+        double took = s_time_deletes (&rig, cause == 0 ? LIMIT_SLICES_COUNT : 1, 10000);
+        cr_assert_lt (took, 0.05);
+    }
+}
+
+Test (cleanup, deletes_do_not_yield_on_a_node_that_is_short_of_space)
+{
+    rig_t rig;
+    s_prepare (&rig);
+    ring_t *ring = ring_new (&rig.ring->snapshot);
+    cleanup_t cleanup = {0};
+    for (int low = 0; low < 2; low++) {
+        cleanup_allow (&cleanup, &(allowance_t){.slices = 1}, ring, low);
+        cr_assert_eq (cleanup.yields, !low);
+    }
+    ring_destroy (&ring);
+    rig_close (&rig);
+}
+
+/*  At their own pace, these deletes would take over 12 minutes. */
+Test (cleanup, deletes_yield_for_five_minutes_at_most)
+{
+    rig_t rig;
+    s_open_large (&rig, 2000000);
+    double took = s_time_deletes (&rig, 1, SECOND);
+    cr_assert_float_eq (took, 310, 12, "%.0f s", took);
 }
 
 /*  Both partitions are left here, and their owners hold back their answers to states. */

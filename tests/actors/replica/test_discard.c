@@ -172,6 +172,20 @@ Test (discard, as_many_as_a_slice_are_one)
     rig_close (&rig);
 }
 
+Test (discard, the_reply_tells_the_deleted_bytes)
+{
+    rig_t rig;
+    s_open (&rig, 10);
+    uint64_t before = s_store_stats (&rig).bytes;
+    message_t *message = message_new (MESSAGE_discard);
+    message->discard.partition = LEFT;
+    rig_message (&rig, 0, ROLE_ANTIENTROPY, message);
+    uint64_t told = drive_sent (&rig.drive, MESSAGE_discard_reply, 0)->message->discard_reply.bytes;
+    cr_assert_gt (told, 0);
+    cr_assert_eq (told, before - s_store_stats (&rig).bytes);
+    rig_close (&rig);
+}
+
 /*  Such a header does not say whether its record was counted as a key or as a tombstone. A node
  *  that counts a record does not leave the cluster. */
 Test (discard, a_damaged_header_leaves_no_count_behind)

@@ -187,9 +187,8 @@ Test (summary, the_check_corrects_it)
     s_stop ();
     records_t behind;
     records_init (&behind, s_store, s_partitions);
-    uint32_t deleted;
-    for (bool done = false; !done;)
-        cr_assert_eq (records_discard (&behind, 3, 0, &deleted, &done), STORE_OK);
+    for (discard_reply_t reply = {0}; !reply.done;)
+        cr_assert_eq (records_discard (&behind, 3, 0, &reply), STORE_OK);
     records_clear (&behind);
     s_start ();
     cr_assert_eq (s_records.keys, keys, "no record was read");
