@@ -19,7 +19,8 @@ EXTRA_DIST += \
 	%D%/site/client_pages.py \
 	%D%/site/man_pages.py \
 	%D%/site/mkdocs.yml \
-	%D%/site/theme
+	%D%/site/theme \
+	%D%/tail.svg
 dist_man_MANS = \
 	%D%/man/cartwheel-cluster.1 \
 	%D%/man/cartwheel.1 \

@@ -112,8 +112,8 @@ CLEANFILES += bench.json bench.svg bench-peers.json bench-peers.svg %D%/copies.s
 	@$(MKDIR_P) %D%
 	$(preloaded) $(srcdir)/%D%/slow.c -ldl
 
-BENCH_ROUNDS = $(if $(filter shop journaled,$(OF)),3,$(if $(filter steady,$(OF)),15,5))
-BENCH_SECONDS = $(if $(filter steady,$(OF)),60,1)
+BENCH_ROUNDS = $(if $(filter shop journaled,$(OF)),3,$(if $(filter steady,$(OF)),15,$(if $(filter lasting,$(OF)),1,5)))
+BENCH_SECONDS = $(if $(filter steady lasting,$(OF)),60,1)
 BENCH_LOADS =
 BENCH_BEFORE =
 bench_program = %D%/bench$(EXEEXT)
@@ -138,7 +138,7 @@ bench.loads.needs = all $(bench_program)
 bench.peers = $(call bench_plotted,peers,bench-peers) && $(bench_python) $(srcdir)/%D%/peers.py bench-peers.json
 bench.peers.needs = all $(bench_program)
 
-# The table and the plot that open the page of benchmarks. WRITE=1 puts them there.
+# The table and the plot of the shop's mix on the page of benchmarks. WRITE=1 puts them there.
 CLEANFILES += bench-shop.json bench-shop.svg
 bench.shop = $(bench_command) --before '' --json bench-shop.json $(bench_node) shop && \
 	$(bench_python) $(srcdir)/%D%/shop.py bench-shop.json
@@ -147,6 +147,11 @@ bench.shop.needs = all $(bench_program)
 # That mix and each of its parts, in turn with BENCH_BEFORE.
 bench.shop_cost = $(bench_command) --only '^three (shop|shop large|gateways): .*, 64 clients' $(bench_node) shop
 bench.shop_cost.needs = all $(bench_program)
+
+# README's figures: that mix and durable writes, each for a minute, beside Redis and etcd.
+bench.lasting = $(bench_command) --only '^(three shop|redis two): shop 1 KiB, 64 clients' $(bench_node) shop && \
+	$(bench_command) --only '^(three (shop|batch)|redis two|etcd): put, 64 clients' $(bench_node) peers
+bench.lasting.needs = all $(bench_program)
 
 # That mix until keys are purged as fast as they are made, and then on Redis. Takes about 12 minutes.
 bench.steady = $(bench_command) --before '' $(bench_node) steady

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""shop.py FIGURES.json - writes the table and the plot that open docs/benchmarks.md, from a run of `bench shop`.
+"""shop.py FIGURES.json - writes the table and the plot of the shop's mix in docs/benchmarks.md, from a run of `bench shop`.
 
 It prints the table, and draws bench-shop.svg. With WRITE=1 it also replaces both in docs/.
 """
