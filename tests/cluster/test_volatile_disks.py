@@ -36,6 +36,7 @@ CUTS = int(os.environ.get("CUTS", 100))
 FAULTS = int(os.environ.get("FAULTS", 30))
 CARTS = 400
 CART_BYTES = 3000  # Together they exceed the smallest cache.
+EVICTING_GETS = 50  # of carts that are not in that cache
 DISK_ERROR = "failed to read or write|read-only file system"
 CHECKPOINT_FLUSHES = 10  # of the disk while a node stops, at most
 DISK_BYTES = 768 << 20
@@ -255,9 +256,15 @@ class FailedWriteBacks(ClusterCase):
             self.expect_ends()
 
     def fail_in_the_background(self):
-        """The kernel writes pages that have left the store's cache. No sync of the node has failed."""
+        """The kernel writes pages that have left the store's cache. No sync of the node has failed.
+
+        A node starts such writes four times a second, so the pages of the puts may be on the disk already. The gets evict more.
+        """
         self.write(range(CARTS))
         with self.rejecting():
+            for cart in range(EVICTING_GETS):
+                if (ask(self.nodes[0], 0.5, op="get", key=b"cart %d" % cart) or {}).get("status") != "ok":
+                    break  # A node has met the error.
             for node in self.nodes.nodes:
                 write_file_back(data_file(node))
         self.put_on_each()
