@@ -9,11 +9,6 @@
  *  A scan costs a search in the store for each partition of other nodes. Only a change of the
  *  ring leaves records behind, so scans become rare while the ring stays and they find nothing.
  *
- *  After a join, all former owners delete at once, and each large record dirties a page of its own.
- *  At `repair/rate` that would fill their disks' queues, and no quorum could hide the delay. So
- *  deletes yield to clients: they have a rate limit of their own, with a small part of that floor.
- *  They yield for five minutes at most, because a leftover record holds back its key's purge.
- *
  *  If a new owner has lost its disk, such a record may be a write's last copy. So other regions lag
  *  until it is compared (coordinator/reports/lag.h).
  */
@@ -69,8 +64,13 @@ bool cleanup_next (cleanup_t *self, repair_env_t *env, pair_t *pair);
 /*  Asks the replica which partitions have leftover records, if a scan is due. Call it even while
  *  transfers are paused, because the lag depends on the answer. */
 void cleanup_scan (cleanup_t *self, repair_env_t *env);
-/*  Decides whether deletes yield, and sets their pace. They do not if this node is short of
- *  space (`disk_low`), if it leaves, or if the cluster has regions. */
+/*  Decides whether deletes yield to clients, and sets their pace.
+ *
+ *  After a join, all former owners delete at once, and each large record dirties a page of its own.
+ *  At `repair/rate` that would fill their disks' queues, and no quorum could hide the delay. So
+ *  deletes have a rate limit of their own, with a small part of that floor. They yield for five
+ *  minutes at most, because a leftover record holds back its key's purge. They do not yield if this
+ *  node is short of space (`disk_low`), if it leaves, or if the cluster has regions. */
 void cleanup_allow (cleanup_t *self, const allowance_t *allowance, const ring_t *ring,
                     bool disk_low);
 /*  Returns true while records are being deleted, unless the deletes yield. */
