@@ -71,10 +71,8 @@ int folder_write_marker (const char *folder, const char *name, const char *text,
 {
     if (folder_replace (folder, name, text, strlen (text)) == 0)
         return 0;
-    snprintf (why, LIMIT_SENTENCE_BYTES,
-              "node/data: cannot write in %.512s: %s; give this user write permission, or free "
-              "some space",
-              folder, folder_strerror (folder, errno));
+    snprintf (why, LIMIT_SENTENCE_BYTES, "node/data: cannot write in %.512s: %s; %s", folder,
+              folder_strerror (folder, errno), folder_write_advice (errno));
     return -1;
 }
 
@@ -152,6 +150,14 @@ const char *folder_strerror (const char *path, int error)
         return FOLDER_PIN_NO_PROC;
     return inodes ? "No inodes left on device (see `df -i`, and delete some files)"
                   : strerror (error);
+}
+
+const char *folder_write_advice (int error)
+{
+    /* The kernel mounts a file system read-only after some errors of its disk. */
+    if (error == EIO || error == EROFS)
+        return "check that the volume is mounted for writing, and look for disk errors in `dmesg`";
+    return "give this user write permission, or free some space";
 }
 
 int folder_sync_file (const char *folder, const char *name)

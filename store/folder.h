@@ -69,6 +69,8 @@ bool folder_lacks_inodes (const char *path);
 /*  Like strerror, for an error of creating or writing `path`. It names a lack of inodes, or
  *  of /proc. */
 const char *folder_strerror (const char *path, int error);
+/*  Returns what an operator should do about that `error` of a write in the data folder. */
+const char *folder_write_advice (int error);
 
 /*  Syncs the content of a file. Returns 0, or -1 with errno. */
 int folder_sync_file (const char *folder, const char *name);

@@ -170,10 +170,8 @@ int shard_config_make_folder (const char *data, unsigned shard, char *why)
     folder_of_shard (data, shard, path);
     if (host_make_folder (path) != 0 || folder_sync (data) != 0 ||
         (folder_empty (path) && s_furnish (data, path) != 0)) {
-        snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "node/data: cannot create %.512s: %s; give this user write permission, or free "
-                  "some space",
-                  path, folder_strerror (path, errno));
+        snprintf (why, LIMIT_SENTENCE_BYTES, "node/data: cannot create %.512s: %s; %s", path,
+                  folder_strerror (path, errno), folder_write_advice (errno));
         return -1;
     }
     return 0;

@@ -228,6 +228,7 @@ class FailedWriteBacks(ClusterCase):
         for node in self.nodes.nodes:
             self.assertEqual(node.wait_end(), 1, node.story())
             self.assertRegex(node.errors().splitlines()[-1], DISK_ERROR + "|Input/output error")
+            self.assertNotIn("write permission", node.errors())
 
     def fail_a_checkpoint(self):
         """A backup begins with one."""

@@ -3,6 +3,9 @@
 
 #include "actors/runtime/unclean_stop.h"
 #include "messages/limits.h"
+#include "store/folder.h"
+
+#include <errno.h>
 
 static bool s_begin (const char *folder, durability_t durability)
 {
@@ -40,6 +43,20 @@ Test (unclean_stop, only_a_machine_that_stopped_under_unsynced_writes_is_unclean
         unclean_stop_end (folder);
         folder_remove (folder);
     }
+}
+
+Test (unclean_stop, a_start_that_cannot_write_gets_advice_for_its_error)
+{
+    char folder[FOLDER_PATH_BYTES], path[2 * FOLDER_PATH_BYTES], why[LIMIT_SENTENCE_BYTES] = "";
+    bool unclean;
+    folder_make (folder);
+    snprintf (path, sizeof path, "%s/boot.new", folder);
+    cr_assert_eq (symlink ("/dev/full", path), 0);
+    cr_assert_eq (unclean_stop_begin (folder, DURABILITY_PERIODIC, &unclean, why), -1);
+    cr_assert_not_null (strstr (why, "free some space"), "%s", why);
+    cr_assert_not_null (strstr (folder_write_advice (EIO), "disk errors"));
+    cr_assert_not_null (strstr (folder_write_advice (EROFS), "mounted for writing"));
+    folder_remove (folder);
 }
 
 Test (unclean_stop, a_clean_end_leaves_nothing_to_doubt)
