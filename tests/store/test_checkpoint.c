@@ -287,6 +287,7 @@ Test (checkpoint, it_makes_no_pauses_while_the_replica_waits_for_room, .timeout 
         db_pgno_t number;
         void *page;
         cr_assert_eq (pages->get (pages, &number, NULL, DB_MPOOL_NEW, &page), 0);
+        memset (page, 0, 4096); /* A new page is not cleared, and begins with its log position. */
         cr_assert_eq (pages->put (pages, page, DB_PRIORITY_UNCHANGED, 0), 0);
     }
     cr_assert_eq (checkpoint_open (&checkpoint), 0);
