@@ -10,6 +10,8 @@
 #include "twins.h"
 #include "simulator/clocks.h"
 
+#include <assert.h>
+
 static bool s_is_void (const shop_write_t *write)
 {
     return write->refused == write->sent;
@@ -203,6 +205,7 @@ static void s_require_item (sim_t *sim, const shop_read_t *read, unsigned number
          exemptions_apply (sim, EXEMPT_FEW_RIGHT_CLOCKS,
                            excuses_misled (sim, key->writes[0].sent_us))))
         return;
+    assert (verdict < EXPIRY_EXPLAINS);
     if (verdict != EXPIRY_UNRELATED)
         checker = s_faults[verdict];
     else if (checker == NULL)
