@@ -50,7 +50,7 @@ s_want () { # NAME: that stage is to run, and all that it needs
 want () {
     local name found=
     for name in "${names[@]}"; do
-        [ "$1" = "${name%% *}" ] || [[ $name == *[\ /]"$1" ]] || continue
+        [ "$1" = "${name%% *}" ] || [[ " $name" == *[\ /]"$1" ]] || continue
         s_want "$name"
         found=yes
     done
