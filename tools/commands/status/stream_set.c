@@ -23,9 +23,10 @@ source_t *stream_set_add (stream_set_t *self, const char *endpoint, const uint8_
 
 static void s_remove (stream_set_t *self, source_t *source)
 {
+    source_t *last = &self->sources[--self->count];
     stream_end (&source->stream);
     free (source->member);
-    *source = self->sources[--self->count];
+    memmove (source, source + 1, (size_t) (last - source) * sizeof *source);
 }
 
 void stream_set_clear (stream_set_t *self)
