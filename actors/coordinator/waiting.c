@@ -119,18 +119,17 @@ static step_t s_check_node (coordinator_t *self, operation_t *operation, uint64_
         return reply_failure_for (self, operation, effects, REASON_ASK_ANOTHER, "%s", obstacle);
     if (operation->phase != PHASE_WAITING)
         return STEP_CONTINUE;
-    if (operation_is_expired (operation, now_us)) {
-        operation->late = stalls_has_majority (self, operation);
-        return reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                              "this node is busy or has just started, and could not begin the "
-                              "write before its `until`; nothing was done; try again");
-    }
-    if (now_us >= operation->deadline_us)
-        return reply_failure (
-            self, operation, effects, STATUS_UNAVAILABLE,
-            "this node has just started, and has not reached the key's owners yet; "
-            "nothing was done; try again");
-    return STEP_CONTINUE;
+    bool expired = operation_is_expired (operation, now_us);
+    if (!expired && now_us < operation->deadline_us)
+        return STEP_CONTINUE;
+    /* A wait that has merely taken too long must not look like a lost majority. */
+    operation->late = (operation_reads (operation) || operation_writes (operation)) &&
+                      stalls_has_majority (self, operation);
+    return reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
+                          "this node is busy or has just started, and %s; nothing was done; "
+                          "try again",
+                          expired ? "could not begin the write before its `until`"
+                                  : "has not reached the key's owners yet");
 }
 
 /*  Refuses a request whose own r or w exceeds n. */
