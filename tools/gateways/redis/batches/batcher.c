@@ -615,7 +615,12 @@ static void s_run (batch_t *self)
         s_read_all_items (self);
         return;
     }
-    if (!doubtful_read_admit (self))
+    bool doubtful = doubtful_read_take_copy (self);
+    if (doubtful && lanes_note_doubtful_read (batch_first_job (self), self->job_count)) {
+        s_on_stall (self);
+        return;
+    }
+    if (doubtful && !doubtful_read_admit (self))
         return;
     if (self->read.stale && s_refuse_stale_read (self))
         return;

@@ -97,13 +97,16 @@ static command_group_t s_judge (absence_level_t level, const job_t *job, size_t 
     return group;
 }
 
+bool doubtful_read_take_copy (batch_t *batch)
+{
+    if (s_lacks_owner (batch) && batch->copy.type != KEY_STRING)
+        batch->absence = ABSENCE_NO_OWNER;
+    return batch->absence != ABSENCE_UNSAID;
+}
+
 bool doubtful_read_admit (batch_t *batch)
 {
     job_list_t *waiting = &batch->queue->waiting;
-    if (s_lacks_owner (batch) && batch->copy.type != KEY_STRING)
-        batch->absence = ABSENCE_NO_OWNER;
-    if (batch->absence == ABSENCE_UNSAID)
-        return true;
     size_t judged = 0, admitted = 0;
     bool ends = false;
     for (job_t *job = TAILQ_FIRST (waiting), *next; judged < batch->job_count && !ends;) {

@@ -28,8 +28,10 @@ bool doubtful_read_lower (batch_t *batch);
 /*  Takes a read that has succeeded. */
 void doubtful_read_take_reply (batch_t *batch);
 
-/*  Call it when the copy is made. It fails the jobs that the read cannot serve, and shortens the
- *  batch. Returns false if no job is left; the batch has ended then. */
+/*  Call it when the copy is made. Returns true if the read is doubtful. */
+bool doubtful_read_take_copy (batch_t *batch);
+/*  Fails the jobs that a doubtful read cannot serve, and shortens the batch. Returns false if no
+ *  job is left; the batch has ended then. */
 bool doubtful_read_admit (batch_t *batch);
 /*  Call it after the jobs have run. Returns why their outcome must be dropped, or NULL. */
 const char *doubtful_read_check (const batch_t *batch);

@@ -445,16 +445,28 @@ static bool s_has_stalled (const service_t *service, const dispatch_t *request, 
            (request->status == CW_UNAVAILABLE || request->status == CW_UNKNOWN);
 }
 
-bool lanes_note_stall (job_t *job, size_t count, const dispatch_t *request)
+/*  Notes a stall in `count` jobs. Returns false, and notes nothing, if they may not wait. */
+static bool s_note_stall (job_t *job, size_t count, uint64_t now_ms)
 {
-    uint64_t now_ms = clock_now_ms ();
-    const batcher_t *batcher = job->queue->batcher;
-    bool may_wait = job->queue->is_session || lanes_waits_for_nodes (batcher, now_ms);
-    if (!may_wait || !s_has_stalled (batcher->service, request, now_ms))
+    if (!job->queue->is_session && !lanes_waits_for_nodes (job->queue->batcher, now_ms))
         return false;
     for (; job && count-- > 0; job = TAILQ_NEXT (job, waiting))
         job->root->admission.stalled = true;
     return true;
+}
+
+bool lanes_note_stall (job_t *job, size_t count, const dispatch_t *request)
+{
+    uint64_t now_ms = clock_now_ms ();
+    return s_has_stalled (job->queue->batcher->service, request, now_ms) &&
+           s_note_stall (job, count, now_ms);
+}
+
+bool lanes_note_doubtful_read (job_t *job, size_t count)
+{
+    uint64_t now_ms = clock_now_ms ();
+    return s_is_recovering (job->queue->batcher->service, now_ms) &&
+           s_note_stall (job, count, now_ms);
 }
 
 void lanes_rest (job_queue_t *queue)

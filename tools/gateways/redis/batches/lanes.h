@@ -75,6 +75,9 @@ uint32_t lanes_timeout_ms (const job_t *job);
  *  Returns true if the request has stalled, and the job is patient. It then notes the stall in the
  *  first `count` jobs from this one on. */
 bool lanes_note_stall (job_t *job, size_t count, const dispatch_t *request);
+/*  Likewise for a read that lacks owners (doubtful_read.h). It counts as a stall only just after a
+ *  silence, when the fallbacks may simply have woken before the owners. */
+bool lanes_note_doubtful_read (job_t *job, size_t count);
 /*  Lets a key rest before it repeats a request that has stalled. */
 void lanes_rest (job_queue_t *queue);
 
