@@ -91,19 +91,25 @@ static bool s_is_foldable (const search_t *search, uint32_t partition, const obj
             counter_share_newest_decided (&object->context, actor).actor != actor);
 }
 
-/*  Counts the shares that could be folded with this one. A fold has one expiry time. */
-static size_t s_count_alike (const search_t *search, uint32_t partition, const object_t *object,
-                             const sibling_t *share)
+/*  Counts the shares of a field that a fold would take: those that expire last. */
+static size_t s_count_foldable (const search_t *search, uint32_t partition, const object_t *object,
+                                bytes_t field)
 {
     key_expiries_t ends;
     key_expiry_collect (object, &ends);
     size_t count = 0;
+    uint64_t last_ms = 0;
     for (size_t i = 0; i < object->siblings.count; i++) {
-        const sibling_t *other = &object->siblings.items[i];
-        count += (other->flags & SIBLING_SHARE) && !(other->flags & SIBLING_MARK) &&
-                 bytes_equal (other->field, share->field) &&
-                 key_expiry_of (&ends, other) == key_expiry_of (&ends, share) &&
-                 s_is_foldable (search, partition, object, other);
+        const sibling_t *share = &object->siblings.items[i];
+        if (!(share->flags & SIBLING_SHARE) || (share->flags & SIBLING_MARK) ||
+            !bytes_equal (share->field, field) || !s_is_foldable (search, partition, object, share))
+            continue;
+        uint64_t its_ms = key_expiry_of (&ends, share);
+        if (its_ms > last_ms) {
+            last_ms = its_ms;
+            count = 0;
+        }
+        count += its_ms == last_ms;
     }
     return count;
 }
@@ -124,9 +130,10 @@ static const char *s_unfolded (const search_t *search, uint32_t partition, const
                 !s_is_foldable (search, partition, object, sibling))
                 continue;
             ++*(sibling->flags & SIBLING_MARK ? &marks : &shares);
-            if (s_count_alike (search, partition, object, sibling) > search->records->shares_max)
-                return "shares of past actors";
         }
+        if (s_count_foldable (search, partition, object, names_field (field)) >
+            search->records->shares_max)
+            return "shares of past actors";
         if (shares == 0 && marks > search->records->shares_max)
             return "marks of past actors";
     }

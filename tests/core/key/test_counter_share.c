@@ -395,3 +395,28 @@ Test (counter_share, the_shares_of_one_actor_from_several_lifetimes_want_a_fold)
     for (size_t i = 0; i < 3; i++)
         codec_clear (&sibling_schema, &shares[i]);
 }
+
+/*  A renewal that arrives later may apply to only some of the shares that expire earlier. */
+Test (counter_share, a_fold_takes_only_the_shares_that_expire_last)
+{
+    for (size_t last_count = 1; last_count <= 2; last_count++) {
+        sibling_t shares[5];
+        object_t object = {.siblings = {shares, 5}}, result;
+        for (uint64_t i = 0; i < 5; i++) {
+            dot_t dot = {i + 1, 1};
+            shares[i] = counter_share_make (&(addition_t){.dot = dot, .amount = 1}, dot);
+            shares[i].note = i < last_count ? 2000 : 1000;
+        }
+        counter_fold_step_t step = {.actor = 20, .grace_ms = GRACE_MS};
+        cr_assert_eq (counter_fold_advance (&object, &step, &result) != 0, last_count == 2);
+        for (uint64_t actor = 1; actor <= 5; actor++) {
+            bool named = false;
+            for (size_t i = 0; i < result.siblings.count; i++)
+                named = named || counter_fold_names (&result.siblings.items[i], actor);
+            cr_assert_eq (named, last_count == 2 && actor <= 2);
+        }
+        object_clear (&result);
+        for (size_t i = 0; i < 5; i++)
+            codec_clear (&sibling_schema, &shares[i]);
+    }
+}
