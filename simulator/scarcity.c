@@ -15,6 +15,9 @@
 #define SECOND_US UINT64_C (1000000)
 #define GATEWAYS_COUNT 3u
 #define RECORD_BYTES 150u /* that a write needs beside its value */
+/* A link takes at least this much a second for each member. Gossip and pings grow with the members,
+ * while each one's share of the writes shrinks, so they would leave no room for small values. */
+#define MEMBER_LINK_BYTES 3000u
 #define PATIENCE_US (4 * SECOND_US)
 #define HALF_US (5 * SECOND_US) /* of the burst */
 #define BUSY_PERCENT 80u        /* of its time, in which the short resource can do useful work */
@@ -186,7 +189,8 @@ static void s_limit (sim_t *sim)
         plan->uplink_bytes = bytes / GATEWAYS_COUNT;
     else {
         plan->on[FAULT_SLOW_LINK] = true;
-        plan->link_bytes = 3 * share;
+        uint32_t min = (uint32_t) plan->nodes_count * MEMBER_LINK_BYTES;
+        plan->link_bytes = 3 * share > min ? 3 * share : min;
         plan->queue_bytes = LIMIT_PEER_BYTES;
     }
 }
