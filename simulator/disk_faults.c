@@ -59,6 +59,17 @@ static void s_add_seed (node_t *self, const node_t *seed)
               seed->settings.gossip);
 }
 
+/*  Whether the seed can lead an empty node to its cluster. A former member can, because the node
+ *  finds it in the cluster's rows (strangers.h), but only under the name that it advertised. */
+static bool s_leads_home (const sim_t *sim, const node_t *self, bytes_t seed)
+{
+    for (const node_t *node = sim->nodes; node < sim->nodes + sim->plan.nodes_count; node++)
+        if (network_leads_to (seed, node))
+            return node != self && (membership_has (node) ||
+                                    bytes_equal (seed, bytes_text (node->settings.gossip)));
+    return true;
+}
+
 /*  A node with an empty folder may found a cluster. So the operator lists all other nodes as its
  *  seeds. The node itself comes first only if it cannot be isolated, or if founding does no
  *  harm. */
@@ -70,7 +81,7 @@ static void s_name_seeds (sim_t *sim, node_t *self)
         return;                    /* Its only seed is its first shard. */
     settings->join_manual = false; /* the operator need not repeat `join` */
     for (size_t i = 0; i < settings->seeds_count; i++)
-        alone = alone && network_leads_to (bytes_text (settings->seeds[i]), self);
+        alone = alone && !s_leads_home (sim, self, bytes_text (settings->seeds[i]));
     if (s_is_heard (sim) && !alone && !founder)
         return;
     settings->seeds_count = 0;
