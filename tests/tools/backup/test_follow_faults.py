@@ -228,6 +228,33 @@ class Faults(test_follow.Case):
             self.restore(node, follower, moment)
             wait_for(lambda: self.contents(eu) == self.contents(us) == wanted, "both regions to show the moment", SECONDS, pause=0.3)
 
+    def test_it_goes_back_to_its_region_after_an_outage(self):
+        """Only there it sees the region's writes during a cut. A member lists the backups that poll it."""
+        cluster = self.new_cluster(0, n=1, r=1, w=1, partitions=2)
+        eu, us = (cluster.add(name=name, settings={"node/region": name[:-1]}) for name in ("eu1", "us1"))
+        cluster.set_seeds()
+        cluster.start()
+        self.command(eu, "replicas", "eu=1", "us=1")
+        follower = self.enterContext(Follower([eu]))
+        follower.catch_up()
+
+        def is_polled(node):
+            return bool(ask(node, SECONDS, op="status").get("followers"))
+        self.assertEqual((is_polled(eu), is_polled(us)), (True, False))
+        eu.stop()
+        self.command(us, "put", "cart", "tea")
+        moment = follower.moment()
+        self.assertTrue(is_polled(us))
+        eu.start()
+        cluster.wait_ready()
+        wait_for(lambda: is_polled(eu), "the follower to poll its own region", SECONDS)
+        follower.catch_up()
+        log = follower.log.read_text()
+        self.assertEqual([log.count(line) for line in ("no member of region eu answers", "region eu is read from now on")], [1, 1])
+        self.command(eu, "put", "cart", "milk", "--quorum", "each")
+        self.restore(eu, follower, moment)
+        self.assertEqual(self.value(eu), "tea")
+
     def test_a_restore_voids_the_tags_of_the_keys_that_it_changes(self):
         cluster = self.new_cluster(3, partitions=2).start()
         follower = self.enterContext(Follower(cluster.nodes))

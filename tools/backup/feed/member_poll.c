@@ -81,19 +81,66 @@ static size_t s_reach (const status_reply_t *view)
     return count;
 }
 
-static void s_take_view (member_poll_t *self, answer_t *answer)
+static bool s_region_has_replicas (const status_reply_t *view)
 {
-    answer_move (&self->view, answer);
+    for (size_t i = 0; i < view->regions.count; i++)
+        if (bytes_equal (view->regions.items[i].name, s_own_row (view)->region))
+            return view->regions.items[i].n > 0;
+    return true;
+}
+
+/*  Sets `calls` to the view's members in this region. */
+static void s_list_members (const member_poll_t *self, broadcast_t *calls, bytes_t region)
+{
     const member_status_list_t *all = &self->view.status.members;
-    bytes_t region = s_own_row (&self->view.status)->region;
-    status_reply_t local = {.node = bytes_lend (self->view.status.node),
-                            .cluster_id = bytes_text (self->cluster_id),
+    status_reply_t local = {.cluster_id = bytes_text (self->cluster_id),
                             .members.items = memory_new (all->count, sizeof *all->items)};
     for (size_t i = 0; i < all->count; i++)
         if (!node_view_is_gone (&all->items[i]) && bytes_equal (all->items[i].region, region))
             local.members.items[local.members.count++] = all->items[i];
-    broadcast_update (&self->calls, &local, false);
+    if (local.members.count > 0) /* so that no member counts as remote */
+        local.node = bytes_lend (local.members.items[0].name);
+    broadcast_update (calls, &local, false);
     free (local.members.items);
+}
+
+static void s_take_view (member_poll_t *self, answer_t *answer)
+{
+    answer_move (&self->view, answer);
+    bytes_t region = s_own_row (&self->view.status)->region;
+    bool was_away = self->home_calls.count > 0;
+    s_list_members (self, &self->calls, region);
+    if (bytes_equal (region, bytes_text (self->home)))
+        broadcast_clear (&self->home_calls);
+    else
+        s_list_members (self, &self->home_calls, bytes_text (self->home));
+    bool away = self->home_calls.count > 0;
+    if (!away) /* A region without members never returns. */
+        call_copy_text (self->home, sizeof self->home, region);
+    char *name = print_text (region, false);
+    if (away && !was_away)
+        command_say (
+            "warning: no member of region %s answers, so region %s is read until one does; "
+            "writes made in %s appear only once they have reached %s",
+            self->home, name, self->home, name);
+    else if (was_away && !away)
+        command_say ("region %s is read from now on", name);
+    free (name);
+}
+
+/*  Goes back to the home region if one of its members answers. */
+static void s_return_home (member_poll_t *self)
+{
+    broadcast_run (&self->home_calls, "status", BRIEF_MS);
+    for (size_t i = 0; i < self->home_calls.count; i++) {
+        callee_t *member = self->home_calls.members[i];
+        const status_reply_t *its = &member->contact.answer.status;
+        if (member->answered && s_is_ours (self, its) && s_region_has_replicas (its) &&
+            bytes_equal (s_own_row (its)->region, bytes_text (self->home))) {
+            s_take_view (self, &member->contact.answer);
+            return;
+        }
+    }
 }
 
 static cw_status_t s_fail_as_moved (member_poll_t *self)
@@ -159,6 +206,7 @@ static void s_introduce (const member_poll_t *self, callee_t *member)
 static cw_status_t s_update_view (member_poll_t *self, uint32_t wait_ms)
 {
     answer_t *best = NULL;
+    s_return_home (self);
     self->view_ms = clock_now_ms ();
     uint32_t took_ms = s_ask_status (self, false, wait_ms);
     s_ask_status (self, true,
@@ -183,14 +231,6 @@ static cw_status_t s_update_view (member_poll_t *self, uint32_t wait_ms)
     self->refusal_logged = false;
     s_take_view (self, best);
     return CW_OK;
-}
-
-static bool s_region_has_replicas (const status_reply_t *view)
-{
-    for (size_t i = 0; i < view->regions.count; i++)
-        if (bytes_equal (view->regions.items[i].name, s_own_row (view)->region))
-            return view->regions.items[i].n > 0;
-    return true;
 }
 
 /*  Returns true if the member has proved its identity, and has not failed since. */
@@ -356,6 +396,7 @@ cw_status_t member_poll_open (member_poll_t *self, const options_t *options)
     *self = (member_poll_t){.options = options,
                             .client = connect_cluster (options),
                             .calls.options = options,
+                            .home_calls.options = options,
                             .readers = *options};
     self->readers.endpoints = NULL;
     self->readers.directory = NULL;
@@ -382,6 +423,11 @@ cw_status_t member_poll_open (member_poll_t *self, const options_t *options)
     else {
         memcpy (self->cluster_id, view->cluster_id.data, view->cluster_id.size);
         self->w = view->w;
+        /* A remembered member may have answered for the given nodes. */
+        if (options->directory && directory_facts (options->directory)->is_adrift)
+            memcpy (self->home, directory_members (options->directory).region, sizeof self->home);
+        else
+            call_copy_text (self->home, sizeof self->home, s_own_row (view)->region);
         s_take_view (self, &answer);
     }
     answer_clear (&answer);
@@ -407,6 +453,7 @@ void member_poll_close (member_poll_t *self)
     bytes_clear (&self->folder);
     pipeline_destroy (&self->pipeline);
     broadcast_clear (&self->calls);
+    broadcast_clear (&self->home_calls);
     answer_clear (&self->view);
     cw_destroy (&self->members_client);
     cw_destroy (&self->client);

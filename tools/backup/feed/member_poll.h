@@ -1,8 +1,11 @@
 /*  member_poll.h - asks each member of one region for its `changes`, and gives them to a tracker.
  *
- *  The region is that of the first node that answers. The members come from `status`, so the poll
- *  goes on when every --node has left. Each member must show its name and the cluster's id: a node
- *  that has lost its disk and founded a new cluster would report all keys as deleted.
+ *  The *home* region is that of the first given node that answers. The members come from `status`,
+ *  so the poll goes on when every --node has left. Each member must show its name and the cluster's
+ *  id: a node that has lost its disk and founded a new cluster would report all keys as deleted.
+ *
+ *  While no member of the home region answers, another region may be polled. That region gets the
+ *  home's writes late, and none during a cut, so the poll returns as soon as it can.
  */
 #ifndef CARTWHEEL_MEMBER_POLL_H
 #define CARTWHEEL_MEMBER_POLL_H
@@ -26,9 +29,11 @@ typedef struct {
     bool needs_all_keys;
     bytes_t name, folder; /* of member_poll_name; owned */
     uint64_t complete_ms; /* A backup has all writes before this time of the cluster; 0: none. */
-    broadcast_t calls;
-    options_t readers;    /* the pipeline's options: the members to read from, and r */
-    pipeline_t *pipeline; /* connected to members that have answered; NULL: there are none */
+    broadcast_t calls;    /* the members of the region that is polled */
+    char home[LIMIT_NAME_BYTES + 1];
+    broadcast_t home_calls; /* the home's members while another region is polled; else empty */
+    options_t readers;      /* the pipeline's options: the members to read from, and r */
+    pipeline_t *pipeline;   /* connected to members that have answered; NULL: there are none */
     /* connected to members that have answered, once member_poll_client has opened it */
     cw_client_t *members_client;
     char why[LIMIT_SENTENCE_BYTES]; /* the cause of a failure, or else of the last missed member */
