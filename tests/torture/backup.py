@@ -2,7 +2,7 @@
 
 No moment may have a later write. The users' writes may go to fallbacks, so only the last moment must have all of them. A writer of its
 own makes strict writes, and each moment must have those that were acknowledged before its round began. The same holds for
-conditional writes.
+conditional writes, until another region than the follower's decides them.
 
 A shop then writes through a Redis gateway before and during each kind of restore. Its counts must add up, and its deletes hold.
 
@@ -85,8 +85,10 @@ class Backup:
             read = Operation(READ, asked["key"].decode(), way="the backup of %.2f s" % ended, began=began, ended=ended)
             read.seen = clients.stored_items(read.kind, reply)
             yield from checker.judge_any(read, self.history.of(read.key))
-            if moment == "end" or read.key.startswith((STRICT, "lock/", "limit/")):
+            if moment == "end" or read.key.startswith(STRICT):
                 yield from checker.judge_complete(read, began, self.history.of(read.key), self.history.marks)
+            elif read.key.startswith(("lock/", "limit/")):
+                yield from checker.judge_complete(read, min(began, self.rig.handed_over), self.history.of(read.key), self.history.marks)
 
     def open_shop(self):
         for kind in KINDS:

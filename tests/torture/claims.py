@@ -200,6 +200,7 @@ class Claims:
         def moved():
             self.rig.begin(witness, "replicas", "--deciding", other, prepare=None).communicate()
             return (now := claim()) and now[1] == other
+        self.rig.handed_over = min(self.rig.handed_over, self.rig.history.now())
         self.rig.need(moved, "deciding-never-ends", lambda: self.rig.status(witness))
         text = "%s has become the deciding region; killed: region %s" % (other, deciding)
         self.rig.history.tell(text)

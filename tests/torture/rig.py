@@ -7,6 +7,7 @@ import contextlib
 import dataclasses
 import functools
 import json
+import math
 import os
 import re
 import shutil
@@ -115,6 +116,7 @@ class Rig:
         self.resting = contextlib.nullcontext  # within it, no user has a request open
         self.fragile = False  # some acknowledged write may have only one copy
         self.had_one_replica = False
+        self.handed_over = math.inf  # when the first region began to hand the decision to another
         self.secret = {}  # the variable that has it
         if story.production:
             self.secret["CARTWHEEL_SECRET"] = subprocess.check_output([self.cartwheel, "secret", "new"], text=True).strip()
