@@ -14,6 +14,7 @@
 #include "tools/common/print.h"
 #include "core/release.h"
 #include "tools/cli/node_view.h"
+#include "tools/cli/region_report.h"
 
 #define WAIT_MS 2000u   /* for a member's reply */
 #define BRIEF_MS 500u   /* the wait of the first try, since a poll can do without a member */
@@ -83,10 +84,8 @@ static size_t s_reach (const status_reply_t *view)
 
 static bool s_region_has_replicas (const status_reply_t *view)
 {
-    for (size_t i = 0; i < view->regions.count; i++)
-        if (bytes_equal (view->regions.items[i].name, s_own_row (view)->region))
-            return view->regions.items[i].n > 0;
-    return true;
+    const region_status_t *region = region_report_find (view, s_own_row (view)->region);
+    return region == NULL || region->n > 0;
 }
 
 /*  Sets `calls` to the view's members in this region. */
