@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "burst.h"
 #include "gateways.h"
@@ -189,8 +190,7 @@ static void s_limit (sim_t *sim)
         plan->uplink_bytes = bytes / GATEWAYS_COUNT;
     else {
         plan->on[FAULT_SLOW_LINK] = true;
-        uint32_t min = (uint32_t) plan->nodes_count * MEMBER_LINK_BYTES;
-        plan->link_bytes = 3 * share > min ? 3 * share : min;
+        plan->link_bytes = MAX (3 * share, (uint32_t) plan->nodes_count * MEMBER_LINK_BYTES);
         plan->queue_bytes = LIMIT_PEER_BYTES;
     }
 }
