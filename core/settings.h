@@ -2,7 +2,8 @@
  *  it.
  *
  *  The values are fixed from start to stop, except the coordinator's `repair_bytes`.
- *  actors/runtime/config.h reads them from the file, and the simulator draws them from its seed.
+ *  actors/runtime/config/config.h reads them from the file, and the simulator draws them from its
+ *  seed.
  */
 #ifndef CARTWHEEL_SETTINGS_H
 #define CARTWHEEL_SETTINGS_H

@@ -270,7 +270,7 @@ static void s_keep_rows (sim_t *sim, node_t *self)
 }
 
 /*  Writes a new store that lacks some records, or all rows too
- *  (actors/runtime/store_replacement.h). */
+ *  (actors/runtime/folder/store_replacement.h). */
 static void s_salvage (sim_t *sim, node_t *self)
 {
     bool rows = rng_below (&sim->rng_faults, 4) > 0;

@@ -1,8 +1,8 @@
 /*  file_limit.h - opens a file although the process is out of file descriptors for a moment.
  *
  *  A burst of connections can take the last descriptor before the node shuts its listening sockets.
- *  The node then frees a reserve (actors/runtime/connection_limit.h). Berkeley DB gives up a store
- *  whose next log file does not open, so the store waits for that reserve.
+ *  The node then frees a reserve (actors/runtime/net/connection_limit.h). Berkeley DB gives up a
+ *  store whose next log file does not open, so the store waits for that reserve.
  */
 #ifndef CARTWHEEL_FILE_LIMIT_H
 #define CARTWHEEL_FILE_LIMIT_H

@@ -14,11 +14,11 @@
 #define CARTWHEEL_ACTOR_H
 
 #include "core/role.h"
-#include "log.h"
+#include "actors/runtime/system/log.h"
 #include "messages/resolver.h"
-#include "mailbox.h"
-#include "scheduling.h"
-#include "socket.h"
+#include "actors/runtime/net/mailbox.h"
+#include "actors/runtime/system/scheduling.h"
+#include "actors/runtime/net/socket.h"
 
 /*  The last part of inproc://PREFIX/main, where a PULL socket receives the reason for a halt. If
  *  the node must restart with an empty store, ACTOR_ASIDE follows as a second frame, with the

@@ -8,7 +8,7 @@
 #define CARTWHEEL_HELPERS_H
 
 #include "core/role.h"
-#include "socket.h"
+#include "actors/runtime/net/socket.h"
 
 typedef struct {
     setup_t setup;        /* `store` is set for syncer and checkpointer */

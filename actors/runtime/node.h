@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_NODE_H
 #define CARTWHEEL_NODE_H
 
-#include "config.h"
+#include "actors/runtime/config/config.h"
 
 typedef struct node node_t;
 

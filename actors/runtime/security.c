@@ -6,7 +6,7 @@
 #include "actors/replica/metadata_store.h"
 #include "core/secret_change.h"
 #include "messages/memory.h"
-#include "secure_folder.h"
+#include "actors/runtime/config/secure_folder.h"
 #include "store/thread_limit.h"
 
 /*  The actors use at most the former and the current keys, so a third entry is always free. */

@@ -7,8 +7,8 @@
 #ifndef CARTWHEEL_SECURITY_H
 #define CARTWHEEL_SECURITY_H
 
-#include "certificate_files.h"
-#include "zap.h"
+#include "actors/runtime/config/certificate_files.h"
+#include "actors/runtime/net/zap.h"
 
 typedef struct security security_t;
 

@@ -1,7 +1,7 @@
 /*  shard_advice.c - see shard_advice.h. */
 #include "shard_advice.h"
 
-#include "host.h"
+#include "actors/runtime/system/host.h"
 
 #define SAMPLE_US 5000000u
 #define BUSY_PERCENT 75u   /* A saturated thread still waits for locks and wake-ups. */

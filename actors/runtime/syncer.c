@@ -15,8 +15,8 @@
 #include "messages/request.h"
 #include "store/bdb/control_file.h"
 #include "store/store.h"
-#include "host.h"
-#include "shard_link.h"
+#include "actors/runtime/system/host.h"
+#include "actors/runtime/system/shard_link.h"
 
 #define CHECKPOINT_INTERVAL_US 250000u /* a fast disk takes much of the log in a second */
 #define REMEMBERED_US 60000000u        /* the longest time that the result of a backup is kept */

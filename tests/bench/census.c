@@ -8,7 +8,7 @@
 
 #include "actors/gossip/horizon.h"
 #include "actors/gossip/gossip_state.h"
-#include "actors/runtime/config.h"
+#include "actors/runtime/config/config.h"
 #include "messages/memory.h"
 #include "simulator/run.h"
 #include "simulator/checkers/replies.h"

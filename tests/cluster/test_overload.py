@@ -61,7 +61,7 @@ def cpu_share(pid, seconds=0.5):
 
 
 def descriptors(pid):
-    """How many file descriptors a process uses, without those that actors/runtime/connection_limit.c holds to have them when it must."""
+    """How many file descriptors a process uses, without those that actors/runtime/net/connection_limit.c holds to have them when it must."""
     folder, used = "/proc/%d/fd" % pid, 0
     for name in os.listdir(folder):
         with contextlib.suppress(FileNotFoundError):

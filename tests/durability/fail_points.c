@@ -12,7 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "actors/runtime/transport.h"
+#include "actors/runtime/net/transport.h"
 
 static atomic_bool s_armed;
 static atomic_uint s_passed;

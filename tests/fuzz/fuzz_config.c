@@ -10,8 +10,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "actors/runtime/config.h"
-#include "actors/runtime/zpl.h"
+#include "actors/runtime/config/config.h"
+#include "actors/runtime/config/zpl.h"
 #include "messages/memory.h"
 
 #define SETS_MAX 4u

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "actors/runtime/config_table.h"
+#include "actors/runtime/config/config_table.h"
 #include "connect.h"
 #include "help.h"
 #include "key.h"

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "actors/runtime/config_table.h"
+#include "actors/runtime/config/config_table.h"
 #include "client/cluster.h"
 #include "client/routing/directory.h"
 #include "client/node_list.h"

@@ -3,8 +3,8 @@
  *  A log that cannot be written must stop no request. So a thread writes the lines, and they wait
  *  for it in a bounded buffer. Further lines are dropped, and a warning later says how many.
  *
- *  A node polls before it writes (actors/runtime/log.h). That costs a second at each stall, which a
- *  gateway with one thread cannot afford, and does not notice a file system that hangs.
+ *  A node polls before it writes (actors/runtime/system/log.h). That costs a second at each stall,
+ *  which a gateway with one thread cannot afford, and does not notice a file system that hangs.
  */
 #ifndef CARTWHEEL_SERVICE_LOG_H
 #define CARTWHEEL_SERVICE_LOG_H

@@ -8,8 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "actors/runtime/config_table.h"
-#include "actors/runtime/zpl.h"
+#include "actors/runtime/config/config_table.h"
+#include "actors/runtime/config/zpl.h"
 #include "messages/memory.h"
 #include "store/bdb/control_file.h"
 #include "store/folder.h"

@@ -9,7 +9,7 @@
 
 #include <sys/stat.h>
 
-#include "actors/runtime/config.h"
+#include "actors/runtime/config/config.h"
 
 #define CONFIG_DRAFT_VALUE_BYTES (LIMIT_CONFIG_LINE_BYTES + 1)
 

@@ -8,10 +8,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "actors/runtime/certificate_files.h"
-#include "actors/runtime/host.h"
-#include "actors/runtime/log.h"
-#include "actors/runtime/preflight.h"
+#include "actors/runtime/config/certificate_files.h"
+#include "actors/runtime/system/host.h"
+#include "actors/runtime/system/log.h"
+#include "actors/runtime/config/preflight.h"
 #include "store/bdb/control_file.h"
 #include "store/folder.h"
 #include "tools/common/atomic_file.h"

@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "actors/runtime/input_hooks.h"
+#include "actors/runtime/net/input_hooks.h"
 #include "input_budget.h"
 
 #define GREETING_BYTES 64

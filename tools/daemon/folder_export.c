@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "actors/replica/metadata_store.h"
-#include "actors/runtime/host.h"
+#include "actors/runtime/system/host.h"
 #include "tools/common/archive.h"
 #include "core/key/object.h"
 #include "messages/memory.h"

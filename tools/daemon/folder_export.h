@@ -8,7 +8,7 @@
 #ifndef CARTWHEEL_FOLDER_EXPORT_H
 #define CARTWHEEL_FOLDER_EXPORT_H
 
-#include "actors/runtime/config.h"
+#include "actors/runtime/config/config.h"
 
 typedef enum { FOLDER_EXPORT_WHOLE, FOLDER_EXPORT_DAMAGED, FOLDER_EXPORT_FAILED } folder_export_t;
 

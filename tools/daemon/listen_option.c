@@ -8,7 +8,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "actors/runtime/log.h"
+#include "actors/runtime/system/log.h"
 #include "client/node_list.h"
 
 #define PORTS_COUNT 4u

@@ -4,8 +4,8 @@
 #include <signal.h>
 #include <stdio.h>
 
-#include "actors/runtime/certificate_files.h"
-#include "actors/runtime/preflight.h"
+#include "actors/runtime/config/certificate_files.h"
+#include "actors/runtime/config/preflight.h"
 #include "tools/cli/contact.h"
 #include "tools/cli/interrupt.h"
 #include "tools/common/host_address.h"

@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_MEMBER_QUERY_H
 #define CARTWHEEL_MEMBER_QUERY_H
 
-#include "actors/runtime/config.h"
+#include "actors/runtime/config/config.h"
 #include "messages/endpoint.h"
 
 typedef enum {

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "actors/runtime/preflight.h"
-#include "actors/runtime/secure_folder.h"
+#include "actors/runtime/config/preflight.h"
+#include "actors/runtime/config/secure_folder.h"
 #include "core/user_table.h"
 #include "messages/credentials.h"
 #include "tools/common/atomic_file.h"

@@ -5,7 +5,7 @@
 #ifndef CARTWHEEL_SECURE_OPTION_H
 #define CARTWHEEL_SECURE_OPTION_H
 
-#include "actors/runtime/config.h"
+#include "actors/runtime/config/config.h"
 
 /*  If the node has no secret, puts one into this process's environment, and returns 1. Only a node
  *  that founds a cluster, or is alone in one that is open, makes a new one. Any other asks on the

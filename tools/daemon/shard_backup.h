@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_SHARD_BACKUP_H
 #define CARTWHEEL_SHARD_BACKUP_H
 
-#include "actors/runtime/shard_link.h"
+#include "actors/runtime/system/shard_link.h"
 #include "store/folder_pin.h"
 
 /*  The supervisor's view of its shards. */

@@ -11,8 +11,8 @@
 
 #include "actors/replica/merkle/summary.h"
 #include "actors/runtime/node.h"
-#include "actors/runtime/preflight.h"
-#include "actors/runtime/shard_config.h"
+#include "actors/runtime/config/preflight.h"
+#include "actors/runtime/config/shard_config.h"
 #include "core/ring.h"
 #include "store/bdb/control_file.h"
 #include "store/folder.h"

@@ -4,7 +4,7 @@
 #ifndef CARTWHEEL_SHARD_FOLDERS_H
 #define CARTWHEEL_SHARD_FOLDERS_H
 
-#include "actors/runtime/config.h"
+#include "actors/runtime/config/config.h"
 
 /*  Works like preflight, for each shard until one has a fault. */
 bool shard_folders_preflight (const config_t *node, const char *file, buffer_t *faults);

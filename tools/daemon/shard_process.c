@@ -11,7 +11,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "actors/runtime/shard_link.h"
+#include "actors/runtime/system/shard_link.h"
 #include "messages/memory.h"
 
 #define EXIT_NOT_RUN 127 /* as in a shell */

@@ -9,7 +9,7 @@
 
 #include <sys/types.h>
 
-#include "actors/runtime/config.h"
+#include "actors/runtime/config/config.h"
 
 /*  Returns the child's id, and the parent's end of its link (shard_link.h). The child inherits the
  *  blocked signals, and the pin of the node's folder. On failure, returns -1 with a sentence in

@@ -6,12 +6,12 @@
 #include <sys/file.h>
 #include <sys/wait.h>
 
-#include "actors/runtime/copy_file.h"
-#include "actors/runtime/host.h"
-#include "actors/runtime/log.h"
+#include "actors/runtime/folder/copy_file.h"
+#include "actors/runtime/system/host.h"
+#include "actors/runtime/system/log.h"
 #include "actors/runtime/node.h"
-#include "actors/runtime/shard_config.h"
-#include "actors/runtime/systemd.h"
+#include "actors/runtime/config/shard_config.h"
+#include "actors/runtime/system/systemd.h"
 #include "core/ring.h"
 #include "messages/memory.h"
 #include "store/folder.h"

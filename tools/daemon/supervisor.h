@@ -16,7 +16,7 @@
 #ifndef CARTWHEEL_SUPERVISOR_H
 #define CARTWHEEL_SUPERVISOR_H
 
-#include "actors/runtime/config.h"
+#include "actors/runtime/config/config.h"
 
 /*  Runs until SIGTERM or SIGINT comes on `signals`, a signalfd. No shard runs afterwards. Unless
  *  `own_file` is NULL, default_config_announce gets it when the node serves. Returns the exit

@@ -1,7 +1,7 @@
 /*  test_client_socket.c - framing of client messages, and replies to clients that come and go. */
 #include "toys.h"
 
-#include "actors/runtime/client_socket.h"
+#include "actors/runtime/net/client_socket.h"
 
 #define VALUE_BYTES (64u * 1024)
 

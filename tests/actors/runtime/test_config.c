@@ -3,9 +3,9 @@
  *  tests/actors/runtime/config/ has one NAME.cfg for each topic. NAME.expected has its messages,
  *  and is empty for a valid file. An optional NAME.set has --set strings, one a line.
  */
-#include "actors/runtime/config.h"
-#include "actors/runtime/config_table.h"
-#include "actors/runtime/zpl.h"
+#include "actors/runtime/config/config.h"
+#include "actors/runtime/config/config_table.h"
+#include "actors/runtime/config/zpl.h"
 
 #include <criterion/criterion.h>
 #include <dirent.h>

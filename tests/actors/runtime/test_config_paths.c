@@ -1,5 +1,5 @@
 /*  test_config_paths.c - relative paths stay valid after the working directory is removed. */
-#include "actors/runtime/config.h"
+#include "actors/runtime/config/config.h"
 #include "tests/store/folder.h"
 
 #include <sys/stat.h>

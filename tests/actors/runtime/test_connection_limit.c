@@ -8,7 +8,7 @@
 #include <sched.h>
 #include <sys/resource.h>
 
-#include "actors/runtime/connection_limit.h"
+#include "actors/runtime/net/connection_limit.h"
 
 #define COUNT_MAX 1000u /* the guarding thread may be late by an eighth of these */
 #define LAST 100u

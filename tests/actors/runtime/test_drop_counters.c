@@ -2,7 +2,7 @@
 #include <criterion/criterion.h>
 #include <string.h>
 
-#include "actors/runtime/drop_counters.h"
+#include "actors/runtime/net/drop_counters.h"
 
 Test (drop_counters, one_line_a_kind_and_quiet_time)
 {

@@ -3,7 +3,7 @@
  */
 #include "tests/store/bdb_rig.h"
 
-#include "actors/runtime/former_members.h"
+#include "actors/runtime/folder/former_members.h"
 #include "actors/replica/metadata_store.h"
 #include "core/ring.h"
 #include "store/folder.h"

@@ -1,8 +1,8 @@
 /*  test_fragments.c - large frames between nodes: splitting, reassembly, and missing fragments. */
 #include "toys.h"
 
-#include "actors/runtime/fragments.h"
-#include "actors/runtime/socket.h"
+#include "actors/runtime/net/fragments.h"
+#include "actors/runtime/net/socket.h"
 
 #define PART 100u
 #define COUNT_MAX 10000u

@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <pthread.h>
 
-#include "actors/runtime/host.h"
+#include "actors/runtime/system/host.h"
 #include "store/folder.h"
 
 Test (host, the_clocks_go_forward)

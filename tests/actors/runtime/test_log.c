@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "actors/runtime/log.h"
+#include "actors/runtime/system/log.h"
 
 typedef struct {
     log_t log;

@@ -1,7 +1,7 @@
 /*  test_mailbox.c - batches of pointers are ordered, bounded and never block. ASan finds leaks. */
 #include "toys.h"
 
-#include "actors/runtime/mailbox.h"
+#include "actors/runtime/net/mailbox.h"
 #include "core/effects.h"
 
 static void s_add (outbox_t *outbox, uint64_t sequence)

@@ -1,7 +1,7 @@
 /*  test_peer_sockets.c - an idle connection to a peer is closed, and opened again on demand. */
 #include "toys.h"
 
-#include "actors/runtime/peer_sockets.h"
+#include "actors/runtime/net/peer_sockets.h"
 
 /*  Sends one frame, and returns the ROUTER's id of the connection that carried it. */
 static zframe_t *s_route (peer_sockets_t *sockets, peer_socket_t *dealer, zsock_t *router)

@@ -1,9 +1,9 @@
 /*  test_poll.c - a ready socket is found even if a call on it has reset its descriptor. */
 #include "toys.h"
 
-#include "actors/runtime/mailbox.h"
-#include "actors/runtime/socket.h"
-#include "actors/runtime/poll.h"
+#include "actors/runtime/net/mailbox.h"
+#include "actors/runtime/net/socket.h"
+#include "actors/runtime/net/poll.h"
 
 typedef struct {
     void *givers[2];

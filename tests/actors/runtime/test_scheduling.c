@@ -8,7 +8,7 @@
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 
-#include "actors/runtime/scheduling.h"
+#include "actors/runtime/system/scheduling.h"
 
 #define START_US 5000000u
 

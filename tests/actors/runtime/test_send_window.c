@@ -5,9 +5,9 @@
 
 #include "toys.h"
 
-#include "actors/runtime/send_window.h"
-#include "actors/runtime/client_table.h"
-#include "actors/runtime/socket.h"
+#include "actors/runtime/net/send_window.h"
+#include "actors/runtime/net/client_table.h"
+#include "actors/runtime/net/socket.h"
 #include "messages/limits.h"
 
 #define MB (1u << 20)

@@ -1,5 +1,5 @@
 /*  test_shard_config.c - the names, ports, folders and shares of shards. */
-#include "actors/runtime/shard_config.h"
+#include "actors/runtime/config/shard_config.h"
 
 #include <criterion/criterion.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /*  test_text_file.c - configurations as editors save them: with a byte order mark, in UTF-16,
  *  with other line ends.
  */
-#include "actors/runtime/config.h"
+#include "actors/runtime/config/config.h"
 #include "tests/store/folder.h"
 
 #define TEXT                                                               \

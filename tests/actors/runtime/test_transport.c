@@ -1,7 +1,7 @@
 /*  test_transport.c - the transports of two nodes over TCP: round trips and refused frames. */
 #include "transport_rig.h"
 
-#include "actors/runtime/fragments.h"
+#include "actors/runtime/net/fragments.h"
 
 /*  Node 1's coordinator, and node 2's replica with its ROUTER. */
 typedef struct {

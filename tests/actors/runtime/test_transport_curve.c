@@ -1,8 +1,8 @@
 /*  test_transport_curve.c - large frames with CURVE, which adds bytes to each ZeroMQ message. */
 #include "transport_rig.h"
 
-#include "actors/runtime/zap.h"
-#include "actors/runtime/fragments.h"
+#include "actors/runtime/net/zap.h"
+#include "actors/runtime/net/fragments.h"
 #include "messages/certificate.h"
 
 /*  Node 1's coordinator and node 2's replica, which have one key and one ZAP handler. */

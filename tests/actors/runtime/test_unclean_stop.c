@@ -1,7 +1,7 @@
 /*  test_unclean_stop.c - a start detects how the previous process ended. */
 #include "tests/store/folder.h"
 
-#include "actors/runtime/unclean_stop.h"
+#include "actors/runtime/folder/unclean_stop.h"
 #include "messages/limits.h"
 #include "store/folder.h"
 

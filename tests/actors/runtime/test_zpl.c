@@ -3,8 +3,8 @@
  *  If the scanner accepts a text, zconfig must accept it with the same names and values. The texts
  *  are the project's files, generated well-formed texts, and damaged copies of both.
  */
-#include "actors/runtime/config.h"
-#include "actors/runtime/zpl.h"
+#include "actors/runtime/config/config.h"
+#include "actors/runtime/config/zpl.h"
 #include "core/rng.h"
 
 #include <criterion/criterion.h>

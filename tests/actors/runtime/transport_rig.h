@@ -4,8 +4,8 @@
 
 #include "toys.h"
 
-#include "actors/runtime/poll.h"
-#include "actors/runtime/transport.h"
+#include "actors/runtime/net/poll.h"
+#include "actors/runtime/net/transport.h"
 
 /*  The next message within `timeout_ms`, or NULL. One empty poll proves nothing: a poll also ends
  *  when a connection comes up for a queued frame, which changes the set of sockets. */

@@ -1,7 +1,7 @@
 /*  cmd_pause.c - `cartwheel pause`, `resume` and `rate`, for a node's background work. */
 #include <string.h>
 
-#include "actors/runtime/config_value.h"
+#include "actors/runtime/config/config_value.h"
 #include "each_shard.h"
 
 static bool s_check_work (const char *work)

@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_CONFIG_FOLDER_H
 #define CARTWHEEL_CONFIG_FOLDER_H
 
-#include "actors/runtime/config.h"
+#include "actors/runtime/config/config.h"
 
 typedef struct {
     char **files; /* names without the folder, in natural order: node2 before node10 */

@@ -138,7 +138,7 @@ spec:
         {{- end }}
 {{- end }}
 
-{{- /* The client port of each shard, as actors/runtime/shard_config.c assigns them. */}}
+{{- /* The client port of each shard, as actors/runtime/config/shard_config.c assigns them. */}}
 {{- define "cartwheel.clientPorts" -}}
 {{ range until (int .Values.shards) }}{{ if . }} {{ end }}{{ add 7101 (mul (div . 12) 100) (mul (mod . 12) 4) }}{{ end }}
 {{- end }}

@@ -16,8 +16,8 @@
 #ifndef CARTWHEEL_STORE_REPLACEMENT_H
 #define CARTWHEEL_STORE_REPLACEMENT_H
 
-#include "config.h"
-#include "log.h"
+#include "actors/runtime/config/config.h"
+#include "actors/runtime/system/log.h"
 
 /*  Replaces a store that is an older copy. On entry, `why` has the cause. The new store gets the
  *  versions from `cutoff_ms` on (actors/replica/older_copy.h), or none if that is 0. */

@@ -8,8 +8,8 @@
 #ifndef CARTWHEEL_SALVAGE_COPY_H
 #define CARTWHEEL_SALVAGE_COPY_H
 
-#include "config.h"
-#include "log.h"
+#include "actors/runtime/config/config.h"
+#include "actors/runtime/system/log.h"
 #include "store/store.h"
 
 typedef struct {

@@ -6,9 +6,9 @@
 #include "messages/key_list.h"
 #include "messages/certificate.h"
 #include "messages/memory.h"
-#include "thread.h"
-#include "tsan.h"
-#include "host.h"
+#include "actors/runtime/system/thread.h"
+#include "actors/runtime/system/tsan.h"
+#include "actors/runtime/system/host.h"
 
 #define ZAP "inproc://zeromq.zap.01"
 /*  This is no ZAP status, so libzmq closes the connection at once. The client then tries again, and

@@ -6,7 +6,7 @@
 #include "messages/memory.h"
 #include "contact_table.h"
 #include "cut_connections.h"
-#include "host.h"
+#include "actors/runtime/system/host.h"
 #include "frame_sizes.h"
 #include "poll.h"
 

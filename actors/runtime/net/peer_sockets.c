@@ -5,7 +5,7 @@
 #include "messages/endpoint.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
-#include "host.h"
+#include "actors/runtime/system/host.h"
 #include "fragments.h"
 #include "poll.h"
 

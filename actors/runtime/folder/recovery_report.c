@@ -2,7 +2,7 @@
 #include "recovery_report.h"
 
 #include "messages/request.h"
-#include "host.h"
+#include "actors/runtime/system/host.h"
 
 #define SILENT_US 2000000u /* clients wait so long for the node, as they do at any start */
 #define LINE_US 5000000u

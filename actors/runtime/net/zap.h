@@ -13,7 +13,7 @@
 #ifndef CARTWHEEL_ZAP_H
 #define CARTWHEEL_ZAP_H
 
-#include "log.h"
+#include "actors/runtime/system/log.h"
 #include "mailbox.h"
 #include "socket.h"
 

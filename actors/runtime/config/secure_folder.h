@@ -12,7 +12,7 @@
 
 #include "config.h"
 #include "core/user_table.h"
-#include "log.h"
+#include "actors/runtime/system/log.h"
 #include "messages/credentials.h"
 
 /*  Appends the file's rows to `stored`. Returns true if the file exists. */

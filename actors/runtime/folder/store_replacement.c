@@ -13,14 +13,14 @@
 #include "actors/gossip/join/identity.h"
 #include "actors/replica/metadata_store.h"
 #include "core/quorum_rule.h"
-#include "host.h"
+#include "actors/runtime/system/host.h"
 #include "former_members.h"
 #include "salvage_copy.h"
-#include "secure_folder.h"
+#include "actors/runtime/config/secure_folder.h"
 #include "store/folder.h"
 #include "store/bdb/overlay.h"
 #include "store/salvage/salvage.h"
-#include "systemd.h"
+#include "actors/runtime/system/systemd.h"
 
 /*  If a store is replaced this often, an operator must check the disk. */
 #define ASIDES_MAX 4

@@ -6,7 +6,7 @@
 
 #include "messages/limits.h"
 #include "messages/memory.h"
-#include "tsan.h"
+#include "actors/runtime/system/tsan.h"
 #include "socket.h"
 
 #define SHARE 4u            /* one connection may hold a fourth of what is free */

@@ -3,7 +3,7 @@
 
 #include "core/secret_change.h"
 #include "messages/memory.h"
-#include "socket.h"
+#include "actors/runtime/net/socket.h"
 #include "store/folder.h"
 
 /*  This row says that the folder is secure, under a secret that is not known. */

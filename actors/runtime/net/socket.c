@@ -9,7 +9,7 @@
 #include "messages/memory.h"
 #include "store/file_limit.h"
 #include "connection_limit.h"
-#include "host.h"
+#include "actors/runtime/system/host.h"
 
 /*  The connection to a silent peer, such as a machine without power, is closed after this time. */
 #define DEAD_PEER_MS 20000 /* the longest request: a busy client keeps its replies */

@@ -9,7 +9,7 @@
 #define CARTWHEEL_MAILBOX_H
 
 #include "messages/message.h"
-#include "log.h"
+#include "actors/runtime/system/log.h"
 
 /*  The name of a node's inproc endpoints, which no other node of the process has. */
 #define PREFIX_BYTES 32

@@ -6,8 +6,8 @@
 #ifndef CARTWHEEL_RECOVERY_REPORT_H
 #define CARTWHEEL_RECOVERY_REPORT_H
 
-#include "client_socket.h"
-#include "log.h"
+#include "actors/runtime/net/client_socket.h"
+#include "actors/runtime/system/log.h"
 #include "store/store.h"
 
 /*  The caller sets the first three fields, and zeroes the others. */

@@ -20,9 +20,9 @@
 #include "store/bdb/overlay.h"
 #include "store/store.h"
 #include "certificate_files.h"
-#include "host.h"
+#include "actors/runtime/system/host.h"
 #include "secure_folder.h"
-#include "socket.h"
+#include "actors/runtime/net/socket.h"
 
 #define DESCRIPTORS_MIN 160u /* of a node without peers and clients */
 #define LOOK_CACHE_BYTES (1u << 20)

@@ -9,7 +9,7 @@
 #include "messages/endpoint.h"
 #include "messages/memory.h"
 #include "store/folder.h"
-#include "host.h"
+#include "actors/runtime/system/host.h"
 
 #define SHARD_PORTS 4u
 #define BLOCK_SHARDS 12u

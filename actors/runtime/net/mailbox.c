@@ -7,8 +7,8 @@
 #include "core/memory_share.h"
 #include "messages/control.h"
 #include "messages/memory.h"
-#include "tsan.h"
-#include "host.h"
+#include "actors/runtime/system/tsan.h"
+#include "actors/runtime/system/host.h"
 #include "socket.h"
 
 prefix_t prefix_new (void)
