@@ -13,7 +13,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "store/bdb/control_file.h"
+#include "store/bdb/log/control_file.h"
 #include "file_limit.h"
 #include "folder_pin.h"
 #include "messages/limits.h"

@@ -4,7 +4,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-#include "store/bdb/diagnosis.h"
+#include "store/bdb/errors/diagnosis.h"
 #include "folder.h"
 
 int folder_lock (const char *folder, char *why)

@@ -13,7 +13,7 @@
 
 #include "messages/memory.h"
 #include "messages/request.h"
-#include "store/bdb/control_file.h"
+#include "store/bdb/log/control_file.h"
 #include "store/store.h"
 #include "actors/runtime/system/host.h"
 #include "actors/runtime/system/shard_link.h"

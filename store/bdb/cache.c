@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <time.h>
 
-#include "diagnosis.h"
+#include "store/bdb/errors/diagnosis.h"
 #include "store/steady_clock.h"
 #include "store/host_limits.h"
 #include "messages/memory.h"

@@ -15,7 +15,7 @@
 
 #include <db.h>
 
-#include "io_error.h"
+#include "store/bdb/errors/io_error.h"
 #include "store/store.h"
 
 typedef struct cache cache_t;

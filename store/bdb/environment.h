@@ -7,7 +7,7 @@
 
 #include <db.h>
 
-#include "control_file.h"
+#include "store/bdb/log/control_file.h"
 #include "store/store.h"
 
 /*  The names of the databases' files. */

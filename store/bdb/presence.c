@@ -7,10 +7,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "control_file.h"
+#include "store/bdb/log/control_file.h"
 #include "environment.h"
 #include "store/folder.h"
-#include "log_files.h"
+#include "store/bdb/log/log_files.h"
 
 bool presence_of_folder (const char *folder, const folder_pin_t *pin)
 {

@@ -9,7 +9,7 @@
 #include <stdbool.h>
 
 #include "store/folder_pin.h"
-#include "watermark.h"
+#include "store/bdb/log/watermark.h"
 
 /*  Returns true if the folder is in its place, and has a control file. `pin` may be NULL. */
 bool presence_of_folder (const char *folder, const folder_pin_t *pin);

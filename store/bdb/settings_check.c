@@ -3,8 +3,8 @@
 
 #include <stdbool.h>
 
-#include "diagnosis.h"
-#include "log_files.h"
+#include "store/bdb/errors/diagnosis.h"
+#include "store/bdb/log/log_files.h"
 
 typedef struct {
     uint32_t bit;

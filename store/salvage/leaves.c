@@ -6,12 +6,12 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "store/bdb/bases.h"
+#include "store/bdb/trees/bases.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
-#include "store/bdb/overlay.h"
+#include "store/bdb/io/overlay.h"
 #include "store/record.h"
-#include "store/bdb/slabs.h"
+#include "store/bdb/trees/slabs.h"
 
 #define PREFIX_BYTES 12u /* of a first key: its hash or its cell's address is within them */
 

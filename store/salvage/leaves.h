@@ -10,7 +10,7 @@
 #ifndef CARTWHEEL_LEAVES_H
 #define CARTWHEEL_LEAVES_H
 
-#include "store/bdb/page.h"
+#include "store/bdb/pages/page.h"
 #include "store/store.h"
 
 typedef struct {

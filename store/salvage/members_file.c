@@ -8,9 +8,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "store/bdb/diagnosis.h"
-#include "store/bdb/recovery_check.h"
-#include "store/bdb/vfs.h"
+#include "store/bdb/errors/diagnosis.h"
+#include "store/bdb/recovery/recovery_check.h"
+#include "store/bdb/io/vfs.h"
 
 static void s_walk (DB *db, store_visit_fn *visit, void *argument)
 {

@@ -11,17 +11,17 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "store/bdb/control_file.h"
-#include "store/bdb/diagnosis.h"
+#include "store/bdb/log/control_file.h"
+#include "store/bdb/errors/diagnosis.h"
 #include "store/folder.h"
-#include "store/bdb/io_error.h"
-#include "store/bdb/log_files.h"
-#include "store/bdb/log_record.h"
+#include "store/bdb/errors/io_error.h"
+#include "store/bdb/log/log_files.h"
+#include "store/bdb/log/log_record.h"
 #include "messages/memory.h"
-#include "store/bdb/overlay.h"
-#include "store/bdb/page.h"
-#include "store/bdb/vfs.h"
-#include "store/bdb/watermark.h"
+#include "store/bdb/io/overlay.h"
+#include "store/bdb/pages/page.h"
+#include "store/bdb/io/vfs.h"
+#include "store/bdb/log/watermark.h"
 
 #define FILE_MODE 0600
 #define PAGE_BYTES_USUAL 4096u

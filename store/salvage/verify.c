@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "messages/codec.h"
-#include "store/bdb/control_file.h"
-#include "store/bdb/overlay.h"
+#include "store/bdb/log/control_file.h"
+#include "store/bdb/io/overlay.h"
 #include "store/identity_row.h"
 #include "store/record.h"
 #include "store/store.h"

@@ -11,7 +11,7 @@
 #include "core/hash.h"
 #include "core/key/object.h"
 #include "messages/limits.h"
-#include "store/bdb/packed.h"
+#include "store/bdb/trees/packed.h"
 #include "store/record.h"
 
 int LLVMFuzzerTestOneInput (const uint8_t *data, size_t size);

@@ -92,9 +92,9 @@ class Checkers(harness.Case):
     def test_quick_chooses_by_the_change(self):
         self.write("tests/store/test_cache.c", "")
         self.write("tests/store/test_verify.c", "page_size ();\n")
-        said = self.quick(0, "store/bdb/page.h store/store.c")
+        said = self.quick(0, "store/bdb/pages/page.h store/store.c")
         self.assertRegex(said, r"(?s)== tests/store/test_store.c.*test_verify.c.*test_cache.c.*sim SEEDS=10.*house rules.*linters")
-        said = self.quick(0, "store/bdb/page.h", QUICK_SECONDS="0")
+        said = self.quick(0, "store/bdb/pages/page.h", QUICK_SECONDS="0")
         self.assertRegex(said, r"(?s)== tests/store/test_verify.c\n.*left for: make test OF='tests/store/test_cache.c tests/store/test_store.c'")
         self.assertNotIn("--silent", self.quick(0, "README.md"))
         self.assertIn("failed: the build of tests/store/unit", self.quick(1, "store/store.c", MAKE="false"))

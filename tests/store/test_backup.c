@@ -5,7 +5,7 @@
 #include <stdatomic.h>
 #include <sys/stat.h>
 
-#include "store/bdb/backup.h"
+#include "store/bdb/upkeep/backup.h"
 #include "store/salvage/verify.h"
 
 #define KEYS 3000 /* of 1 KB: more than Berkeley DB copies at once, and than its cache holds */

@@ -5,8 +5,8 @@
 #include <sys/stat.h>
 
 #include "messages/codec.h"
-#include "store/bdb/bases.h"
-#include "store/bdb/stub.h"
+#include "store/bdb/trees/bases.h"
+#include "store/bdb/trees/stub.h"
 
 /* Sizes of values under the key "k". */
 enum { WHOLE = 100, ONE_CELL = 1100, TWO_CELLS = 1500, OVERFLOWING = 3000 };

@@ -11,7 +11,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "store/bdb/checkpoint.h"
+#include "store/bdb/log/checkpoint.h"
 #include "store/steady_clock.h"
 
 #define RECORDS 1200

@@ -3,7 +3,7 @@
 #include <dlfcn.h>
 #include <string.h>
 
-#include "store/bdb/checksum.h"
+#include "store/bdb/pages/checksum.h"
 
 #define PAGE_BYTES_MAX 65536u
 

@@ -5,7 +5,7 @@
 #include <sys/param.h>
 
 #include "core/rng.h"
-#include "store/bdb/extents.h"
+#include "store/bdb/trees/extents.h"
 #include "store/salvage/verify.h"
 
 #define KEYS 12u

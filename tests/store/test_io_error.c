@@ -10,7 +10,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "store/bdb/control_file.h"
+#include "store/bdb/log/control_file.h"
 
 #define LARGE_BYTES (1u << 20)
 #define LARGE_VALUES 40 /* more than a file of the log holds */

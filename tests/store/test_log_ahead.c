@@ -6,8 +6,8 @@
 #include <limits.h>
 #include <sys/syscall.h>
 
-#include "store/bdb/log_ahead.h"
-#include "store/bdb/log_files.h"
+#include "store/bdb/log/log_ahead.h"
+#include "store/bdb/log/log_files.h"
 
 #define BLOCK_BYTES 4096
 #define FILES 3

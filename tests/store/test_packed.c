@@ -9,7 +9,7 @@
 #include <sys/syscall.h>
 
 #include "core/rng.h"
-#include "store/bdb/packed.h"
+#include "store/bdb/trees/packed.h"
 #include "store/salvage/verify.h"
 
 #define KEYS 200u

@@ -12,8 +12,8 @@
 #include "kernel.h"
 #include "core/hash.h"
 #include "core/rng.h"
-#include "store/bdb/page.h"
-#include "store/bdb/readers.h"
+#include "store/bdb/pages/page.h"
+#include "store/bdb/io/readers.h"
 #include "store/record.h"
 
 #define KEYS 6000u

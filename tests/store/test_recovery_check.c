@@ -8,7 +8,7 @@
 #include <sys/syscall.h>
 
 #include "store/folder.h"
-#include "store/bdb/log_files.h"
+#include "store/bdb/log/log_files.h"
 
 /* ---- names ---- */
 

@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 
 #include "bdb_rig.h"
-#include "store/bdb/repack.h"
+#include "store/bdb/upkeep/repack.h"
 
 #define KEYS 3000u
 #define VALUE_BYTES_MAX 20000u

@@ -10,7 +10,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "store/bdb/reserve.h"
+#include "store/bdb/upkeep/reserve.h"
 
 #define MB ((uint64_t) 1 << 20)
 #define CHECKPOINT_BYTES (4 * MB)

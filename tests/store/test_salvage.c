@@ -12,9 +12,9 @@
 #include "core/hash.h"
 #include "core/ring.h"
 #include "core/rng.h"
-#include "store/bdb/control_file.h"
-#include "store/bdb/overlay.h"
-#include "store/bdb/page.h"
+#include "store/bdb/log/control_file.h"
+#include "store/bdb/io/overlay.h"
+#include "store/bdb/pages/page.h"
 #include "store/record.h"
 #include "store/salvage/salvage.h"
 

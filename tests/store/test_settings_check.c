@@ -1,7 +1,7 @@
 /*  test_settings_check.c - a store with an unsafe setting is refused, and stays whole. */
 #include "bdb_rig.h"
 
-#include "store/bdb/diagnosis.h"
+#include "store/bdb/errors/diagnosis.h"
 #include "store/bdb/settings_check.h"
 
 static void s_configure (const char *folder, const char *line)

@@ -1,9 +1,9 @@
 /*  test_stub.c - which values get cells, and the bytes of a stub's tag. */
 #include <criterion/criterion.h>
 
-#include "store/bdb/leaf.h"
+#include "store/bdb/pages/leaf.h"
 #include "store/record.h"
-#include "store/bdb/stub.h"
+#include "store/bdb/trees/stub.h"
 
 static stub_t s_plan (size_t page_bytes, uint32_t number, size_t value_bytes, stub_t former)
 {

@@ -11,7 +11,7 @@
 #include "actors/runtime/config/config_table.h"
 #include "actors/runtime/config/zpl.h"
 #include "messages/memory.h"
-#include "store/bdb/control_file.h"
+#include "store/bdb/log/control_file.h"
 #include "store/folder.h"
 
 #define PREFIX "CARTWHEELD_"

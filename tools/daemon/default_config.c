@@ -12,7 +12,7 @@
 #include "actors/runtime/system/host.h"
 #include "actors/runtime/system/log.h"
 #include "actors/runtime/config/preflight.h"
-#include "store/bdb/control_file.h"
+#include "store/bdb/log/control_file.h"
 #include "store/folder.h"
 #include "tools/common/atomic_file.h"
 

@@ -17,7 +17,7 @@
 #include "tools/common/atomic_file.h"
 #include "shard_folders.h"
 #include "store/folder.h"
-#include "store/bdb/overlay.h"
+#include "store/bdb/io/overlay.h"
 #include "store/record.h"
 #include "store/salvage/salvage.h"
 

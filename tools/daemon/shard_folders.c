@@ -14,7 +14,7 @@
 #include "actors/runtime/config/preflight.h"
 #include "actors/runtime/config/shard_config.h"
 #include "core/ring.h"
-#include "store/bdb/control_file.h"
+#include "store/bdb/log/control_file.h"
 #include "store/folder.h"
 #include "store/salvage/salvage.h"
 #include "store/salvage/verify.h"

@@ -18,7 +18,7 @@
 #include "salvage_copy.h"
 #include "actors/runtime/config/secure_folder.h"
 #include "store/folder.h"
-#include "store/bdb/overlay.h"
+#include "store/bdb/io/overlay.h"
 #include "store/salvage/salvage.h"
 #include "actors/runtime/system/systemd.h"
 

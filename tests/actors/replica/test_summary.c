@@ -6,7 +6,7 @@
 #include "actors/replica/merkle/census.h"
 #include "actors/replica/merkle/summary.h"
 #include "core/rng.h"
-#include "store/bdb/leaf.h"
+#include "store/bdb/pages/leaf.h"
 #include "store/memory/memory_store.h"
 
 #define KEYS 700u
