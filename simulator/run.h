@@ -4,7 +4,7 @@
 
 #include "sim_state.h"
 
-/*  Prepares the run of a plan, such as one of stories.h. */
+/*  Prepares the run of a plan, such as that of a story (tests/sim/stories/). */
 sim_t *sim_new_planned (const scenario_t *plan, bool verbose);
 void sim_run (sim_t *self);
 void sim_destroy (sim_t **self_p);

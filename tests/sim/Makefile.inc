@@ -11,7 +11,7 @@ endif
 	%D%/runner.c %D%/runner.h \
 	%D%/search.c %D%/search.h
 %C%_sim_CPPFLAGS = $(AM_CPPFLAGS) -DKNOWN_FAILURES='"$(abs_srcdir)/tests/known-failures"'
-%C%_sim_LDADD = $(tools_libraries) $(node_libraries)
+%C%_sim_LDADD = libstories.a $(tools_libraries) $(node_libraries)
 EXTRA_DIST += %D%/broken \
 	%D%/README.md \
 	%D%/broken.sh \
@@ -58,3 +58,5 @@ broken.sim = CC='$(CC) $(INSTRUMENT)' WHOLE='$(%C%_sim_OBJECTS) $(filter %.a,$(%
 	LIBS='$(filter-out %.a,$(%C%_sim_LDADD)) -lm -lpthread' $(SHELL_FOR_TESTS) $(srcdir)/%D%/broken.sh $(BROKEN)
 broken.sim.needs = %D%/sim$(EXEEXT)
 .PHONY: search sim
+
+include %D%/stories/Makefile.inc

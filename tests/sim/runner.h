@@ -6,7 +6,7 @@
 
 #include "simulator/checkers/exemptions.h"
 #include "simulator/sim_state.h"
-#include "simulator/stories.h"
+#include "tests/sim/stories/stories.h"
 
 #define KNOWN_COUNT 32u
 

@@ -6,4 +6,4 @@ unit_tests += %D%/unit
 	%D%/test_checker_class.c \
 	%D%/test_exemptions.c \
 	%D%/test_stories.c
-%C%_unit_LDADD = libsimulator.a $(LDADD)
+%C%_unit_LDADD = libstories.a libsimulator.a $(LDADD)

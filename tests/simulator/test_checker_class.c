@@ -2,7 +2,7 @@
 #include <criterion/criterion.h>
 
 #include "simulator/run.h"
-#include "simulator/stories.h"
+#include "tests/sim/stories/stories.h"
 
 #define OPS_COUNT 100u
 

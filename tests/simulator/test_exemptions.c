@@ -3,7 +3,7 @@
 
 #include "simulator/checkers/exemptions.h"
 #include "simulator/run.h"
-#include "simulator/stories.h"
+#include "tests/sim/stories/stories.h"
 
 static sim_t *s_new (void)
 {

@@ -1,8 +1,8 @@
 /*  test_stories.c - new seeds reach each story, and the features of `mix` meet. */
 #include <criterion/criterion.h>
 
-#include "simulator/shard_draw.h"
-#include "simulator/stories.h"
+#include "tests/sim/stories/shard_draw.h"
+#include "tests/sim/stories/stories.h"
 
 #define SEEDS 400u
 

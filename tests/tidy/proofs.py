@@ -26,10 +26,10 @@ def found(pattern: str, *globs: str) -> set[str]:
 
 
 def main() -> None:
-    code, patches = ("simulator/**/*.c", "tests/sim/*.c"), "tests/sim/broken/*.patch"
+    code, patches = ("simulator/**/*.c", "tests/sim/**/*.c"), "tests/sim/broken/*.patch"
     checkers, stories = table("| checker | what must hold |"), table("| story | what happens |")
     proven = found(r"(?m)^checker: (\S+)", patches)
-    drawn = found(r'\{"([a-z-]+)", \d+, ', "simulator/stories.c")
+    drawn = found(r'\{"([a-z-]+)", \d+, ', "tests/sim/stories/stories.c")
     failing = found(r'_fail \(\s*\w+,\s*"([a-z-]+)",', *code)
     measures = found(r'\{"([a-z-]+)", \d+\}', CLASSES)
     counted = found(r'X \(\w+, "([a-z-]+)"', EXEMPTIONS)

@@ -1,5 +1,5 @@
 /*  test_short_path.c - when a conditional write takes the short path, what it costs, and how it
- *  leaves. The scenes of simulator/short_scenes.h test its safety.
+ *  leaves. The scenes of tests/sim/stories/short_scenes.h test its safety.
  */
 #include "coordinator_rig.h"
 

@@ -1,0 +1,138 @@
+/*  folder_scenes.c - see folder_scenes.h. */
+#include "folder_scenes.h"
+
+#include "simulator/disk_faults.h"
+#include "simulator/scene.h"
+#include "simulator/sim_node.h"
+
+#define DOWN_S 8u    /* Gossip has found a node down after this time. */
+#define SETTLE_S 20u /* A node has got its place, or is known to wait for it. */
+#define PURGE_S (LIMIT_PURGE_AGE_MS / 1000 + 40) /* A purge has ended by then. */
+#define READS_COUNT 6u
+#define WRITES_COUNT 200u /* They take a store further than a delete and its purge do. */
+
+/* ---- a reverted machine ---- */
+
+static void s_check_deleted (sim_t *sim, const get_reply_t *got)
+{
+    if (scene_shows (got, "old"))
+        sim_fail (sim, "resurrection", "the deleted value is back");
+}
+
+static void s_write_alone (sim_t *sim, node_t *node)
+{
+    scene_cut (sim, node, true);
+    scene_pass (sim, DOWN_S);
+    for (unsigned i = 0; i < WRITES_COUNT; i++) {
+        request_t put = scene_alone (scene_value ("alone"));
+        scene_offer (sim, node, OP_PUT, bytes_view (&i, sizeof i), put);
+        sim_pass (sim, sim->now_us + 20000, false);
+    }
+    scene_pass (sim, 2);
+    scene_cut (sim, node, false);
+}
+
+static void s_read_at_once (sim_t *sim)
+{
+    const scene_call_t *gets[READS_COUNT];
+    request_t get = {0};
+    GIVE (request, &get, r, 3);
+    for (uint8_t i = 0; i < READS_COUNT; i++)
+        gets[i] = scene_send (sim, scene_owner (sim, i % 3), OP_GET, get);
+    scene_pass (sim, DOWN_S); /* The reverted node may end before it replies. */
+    for (unsigned i = 0; i < READS_COUNT; i++)
+        s_check_deleted (sim, &gets[i]->reply);
+}
+
+static void s_play_reverted (sim_t *sim)
+{
+    node_t *first = scene_owner (sim, 0), *node = scene_owner (sim, 2);
+    const get_reply_t *put = scene_ask (sim, first, OP_PUT, scene_value ("old"));
+    node->paused_until_us = sim->now_us + PURGE_S * UINT64_C (1000000);
+    scene_pass (sim, PURGE_S + SETTLE_S);
+    sim_node_snapshot_t snapshot;
+    sim_node_take_snapshot (sim, node, &snapshot);
+    scene_pass (sim, DOWN_S);
+    scene_ask (sim, first, OP_DELETE, scene_after (put));
+    SCENE_AWAIT (sim, 2 * PURGE_S, scene_owners_have (sim, SCENE_NOTHING), "the key is purged");
+    sim_node_fall (sim, node, FAULT_RESTORE);
+    node->copy = memory_store_backup (snapshot.store);
+    disk_faults_restore (sim, node);
+    sim_node_revert (sim, node, &snapshot);
+    scene_reach (sim, scene_record (sim, node) == SCENE_VALUE, "a node runs with the purged value");
+    if (sim->plan.seed % 3 == 0)
+        s_write_alone (sim, node);
+    else
+        s_read_at_once (sim);
+    scene_pass (sim, 2 * SETTLE_S);
+    s_check_deleted (sim, scene_get (sim, node));
+    scene_reach (sim, sim->score.asides == 1, "the folder is put aside");
+}
+
+bool folder_scenes_reverted (scenario_t *plan)
+{
+    scene_plan (plan, 3, 3, s_play_reverted);
+    plan->purges = true;
+    scenario_set_fault (plan, FAULT_RESTORE, 0, 0);
+    return true;
+}
+
+/* ---- a removal and an empty folder ---- */
+
+static status_t s_remove (sim_t *sim, const node_t *asked, const node_t *dead)
+{
+    request_t request = {0};
+    GIVE_ADMIN (&request, node, bytes_text (dead->settings.name));
+    GIVE_ADMIN (&request, replicated, true);
+    return scene_wait (sim, scene_send (sim, asked, OP_REMOVE, scene_patient (request)))->status;
+}
+
+/*  The node runs without its volume for a while, and must not get its place. */
+static void s_boot_unmounted (sim_t *sim, node_t *node)
+{
+    store_t *volume = node->store;
+    node->store = memory_store_new (node->settings.durability);
+    node->foreign = true;
+    node->settings.lose_data = false;
+    scene_start (sim, node);
+    scene_pass (sim, SETTLE_S);
+    if (node->actors[ROLE_GOSSIP].cluster == sim->observed.cluster)
+        sim_fail (sim, "lost-quorum", "node%zu gets its place, though another owner was removed",
+                  node->index + 1);
+    sim_node_end (sim, node);
+    store_destroy (&node->store);
+    node->store = volume;
+    node->foreign = false;
+}
+
+static void s_play_last_copy (sim_t *sim)
+{
+    node_t *late = &sim->nodes[0], *lost = &sim->nodes[1], *last = &sim->nodes[2];
+    scene_cut (sim, late, true);
+    scene_pass (sim, DOWN_S);
+    scene_ask (sim, last, OP_PUT, scene_value ("paid"));
+    sim_node_fall (sim, last, FAULT_KILL);
+    disk_faults_lose_node (sim, lost);
+    scene_cut (sim, late, false);
+    if (sim->plan.seed % 2 == 0) {
+        lost->standing = STANDING_DEAD;
+        scene_reach (sim, s_remove (sim, late, lost) == STATUS_OK, "one dead node is removed");
+        s_boot_unmounted (sim, last);
+    } else {
+        scene_start (sim, lost);
+        scene_pass (sim, SETTLE_S);
+    }
+    if (s_remove (sim, late, last) != STATUS_UNAVAILABLE)
+        sim_fail (sim, "lost-quorum", "the second lost owner is removed without consent");
+    scene_start (sim, last);
+    scene_pass (sim, SETTLE_S);
+    if (!scene_shows (scene_ask (sim, late, OP_GET, (request_t){0}), "paid"))
+        sim_fail (sim, "lost-write", "the put is gone, though its last copy has returned");
+}
+
+bool folder_scenes_last_copy (scenario_t *plan)
+{
+    scene_plan (plan, 3, 3, s_play_last_copy);
+    scenario_set_fault (plan, FAULT_WIPE, 0, 0);
+    return true;
+}

@@ -1,0 +1,186 @@
+/*  redis_claims.c - see redis_claims.h. */
+#include "redis_claims.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "simulator/gateways.h"
+#include "simulator/scene.h"
+#include "simulator/checkers/redis_model.h"
+
+#define NOTICED_S 12u /* Nodes and gateways have noticed a cut, or its end, after this time. */
+#define REPLY_S 40u
+#define ROUNDS_COUNT 2u /* of each phase */
+
+typedef enum { HEALTHY, JUST_CUT, NOTICED, HEALED, PHASES_COUNT } phase_t;
+
+/*  In a round, each gateway gets each kind of claim from a client of its own. */
+enum { INCR, HINCRBY, ZINCRBY, DEL, GET_DEL, HSET, KINDS_COUNT };
+#define COUNTERS_COUNT DEL
+#define CLIENTS_COUNT (GATEWAYS_MAX_COUNT * KINDS_COUNT)
+_Static_assert(PHASES_COUNT <= 10 / ROUNDS_COUNT, "a round has one digit, and a number one bit");
+
+/*  The key of a code ends in the number of its round, for which `#` stands. */
+static const struct {
+    const char *name, *lines;
+} s_kinds[] = {
+    [INCR] = {"INCR", "INCR order\n"},
+    [HINCRBY] = {"HINCRBY", "HINCRBY stock tea 1\n"},
+    [ZINCRBY] = {"ZINCRBY", "ZINCRBY sold 1 tea\n"},
+    [DEL] = {"DEL", "DEL code-#\n"},
+    [GET_DEL] = {"MULTI GET DEL", "MULTI\nGET voucher-#\nDEL voucher-#\nEXEC\n"},
+    [HSET] = {"HSET", "HSET cart tea #\n"},
+};
+
+typedef struct redis_claims {
+    rng_t rng;
+    phase_t phase;
+    unsigned round, awaited;
+    uint64_t given[COUNTERS_COUNT];  /* a bit for each number */
+    int64_t counted[COUNTERS_COUNT]; /* increments that may have taken effect */
+    unsigned redeemed[KINDS_COUNT];  /* in this round */
+    unsigned served[PHASES_COUNT], refused[PHASES_COUNT]; /* increments */
+} redis_claims_t;
+
+/* ---- replies ---- */
+
+static void s_take_number (sim_t *sim, unsigned kind, bytes_t reply)
+{
+    redis_claims_t *self = sim->redis_claims;
+    bool refused = bytes_begin (reply, bytes_text ("-TRYAGAIN "));
+    self->refused[self->phase] += refused;
+    self->counted[kind] += !refused;
+    if (reply.data[0] == '-')
+        return;
+    int64_t number = redis_model_read (reply).numbers[0];
+    if (number < 1 || number > 63 || (self->given[kind] >> number & 1))
+        sim_fail (sim, "given-once", "%s gives the number %lld twice", s_kinds[kind].name,
+                  (long long) number);
+    self->given[kind] |= UINT64_C (1) << (number & 63);
+    self->served[self->phase]++;
+}
+
+static void s_listen (sim_t *sim, const gateway_news_t *news)
+{
+    redis_claims_t *self = sim->redis_claims;
+    unsigned kind = news->client % KINDS_COUNT;
+    bool queues = kind == GET_DEL && news->reply.size > 0 && news->reply.data[0] == '+';
+    if (!news->ends || queues)
+        return;
+    self->awaited--;
+    bool fails = news->reply.data[0] == '-';
+    if (news->client >= CLIENTS_COUNT)
+        scene_reach (sim, !fails, "the keys are written");
+    else if (kind < COUNTERS_COUNT)
+        s_take_number (sim, kind, news->reply);
+    else if (fails && kind != GET_DEL && self->phase == NOTICED)
+        sim_fail (sim, "available", "in a cut, %s gets %.*s", s_kinds[kind].name,
+                  (int) news->reply.size - 2, (const char *) news->reply.data);
+    else if (!fails && kind != HSET && redis_model_read (news->reply).numbers[0] == 1 &&
+             ++self->redeemed[kind] > 1)
+        sim_fail (sim, "given-once", "%s redeems code %u twice", s_kinds[kind].name, self->round);
+}
+
+static void s_await (sim_t *sim)
+{
+    SCENE_AWAIT (sim, REPLY_S, sim->redis_claims->awaited == 0, "each command has its reply");
+}
+
+/* ---- the acts ---- */
+
+/*  Plain SETs give the codes no revision, so only the rule for DEL makes them decided. The first
+ *  counter has a value, and the others are bare. */
+static void s_write_keys (sim_t *sim)
+{
+    for (unsigned round = 0; round < PHASES_COUNT * ROUNDS_COUNT && !sim->failed; round++) {
+        sim->redis_claims->awaited++;
+        gateways_send (sim, 0, CLIENTS_COUNT, "MSET code-%u 1 voucher-%u 1 order 0", round, round);
+        s_await (sim);
+    }
+    scene_pass (sim, 2);
+}
+
+static void s_play_round (sim_t *sim)
+{
+    redis_claims_t *self = sim->redis_claims;
+    self->redeemed[DEL] = self->redeemed[GET_DEL] = 0;
+    uint32_t first = (uint32_t) rng_below (&self->rng, CLIENTS_COUNT);
+    for (uint32_t i = 0; i < CLIENTS_COUNT; i++) {
+        uint32_t client = (first + i) % CLIENTS_COUNT;
+        char lines[96];
+        snprintf (lines, sizeof lines, "%s", s_kinds[client % KINDS_COUNT].lines);
+        for (char *mark; (mark = strchr (lines, '#'));)
+            *mark = (char) ('0' + self->round);
+        self->awaited++;
+        gateways_send_pipeline (sim, client / KINDS_COUNT, client, bytes_text (lines));
+    }
+    s_await (sim);
+    for (unsigned kind = 0; kind < COUNTERS_COUNT; kind++)
+        if (self->given[kind] >> self->counted[kind] > 1)
+            sim_fail (sim, "given-once", "%s counts a refused increment", s_kinds[kind].name);
+    if (self->phase == HEALTHY || self->phase == HEALED)
+        scene_reach (sim, self->redeemed[DEL] == 1 && self->redeemed[GET_DEL] == 1,
+                     "one client redeems each code");
+    self->round++;
+}
+
+/*  Ends the links between the nodes in `side`, which has a bit for each, and all others. */
+static void s_cut (sim_t *sim, unsigned side, uint64_t until_us)
+{
+    sim->changed_us = sim->now_us;
+    for (size_t from = 0; from < sim->plan.nodes_count; from++)
+        for (size_t to = 0; to < sim->plan.nodes_count; to++)
+            if ((side >> from & 1) != (side >> to & 1))
+                sim->links[from][to].dead_until_us = until_us;
+}
+
+static void s_play (sim_t *sim, unsigned side)
+{
+    redis_claims_t self = {0};
+    sim->redis_claims = &self;
+    rng_seed (&self.rng, sim->plan.seed ^ 0x636c61696d73);
+    gateways_start_given (sim, GATEWAYS_MAX_COUNT, (uint32_t[]){1, 2, 4, 8}, "", s_listen);
+    scene_pass (sim, 2);
+    s_write_keys (sim);
+    for (; self.phase < PHASES_COUNT && !sim->failed; self.phase++) {
+        if (self.phase == JUST_CUT || self.phase == HEALED)
+            s_cut (sim, side, self.phase == JUST_CUT ? UINT64_MAX / 2 : sim->now_us);
+        if (self.phase >= NOTICED)
+            scene_pass (sim, NOTICED_S);
+        for (unsigned i = 0; i < ROUNDS_COUNT && !sim->failed; i++)
+            s_play_round (sim);
+    }
+    scene_reach (sim, self.served[NOTICED] > 0 && self.refused[NOTICED] > 0,
+                 "one side of the cut counts, and the other is refused");
+    scene_reach (sim, self.served[HEALED] > 0, "the counting goes on after the cut");
+    gateways_stop (sim);
+    sim->redis_claims = NULL;
+}
+
+/*  The small side has one owner and one fallback, or two owners. The last node has no gateway. */
+static void s_play_cut (sim_t *sim)
+{
+    const node_t *owner = scene_owner (sim, (uint8_t) (sim->plan.seed % 3));
+    const node_t *other = sim->plan.seed / 3 % 3 > 0
+                              ? scene_fallback (sim, (unsigned) (sim->plan.seed % 2))
+                              : scene_owner (sim, (uint8_t) ((sim->plan.seed + 1) % 3));
+    s_play (sim, 1u << owner->index | 1u << other->index);
+}
+
+bool redis_claims_cut (scenario_t *plan)
+{
+    scene_plan (plan, 5, 3, s_play_cut);
+    return true;
+}
+
+static void s_play_regions (sim_t *sim)
+{
+    scene_ask_replicas (sim, 3);
+    scene_await_voters (sim);
+    s_play (sim, 0x15);
+}
+
+bool redis_claims_regions (scenario_t *plan)
+{
+    return scene_plan_regions (plan, 2, 6, 3, s_play_regions);
+}
