@@ -460,7 +460,7 @@ cw_bytes_t cw_tag (const cw_result_t *result);
 /*  Returns the revision that came with the tag, or 0. Each conditional write of a key raises it. */
 uint64_t cw_revision (const cw_result_t *result);
 /*  After any get, also CW_NOT_FOUND: whether the key has had a conditional write. A purge of the
- *  deleted key forgets that. Nodes of 0.6.0 never report it. */
+ *  deleted key forgets that. */
 bool cw_has_revision (const cw_result_t *result);
 
 /*  Stores a value only if the key, or the field in `with`, does not exist. Otherwise returns

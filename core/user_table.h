@@ -9,7 +9,7 @@
  *  over from the secret before.
  *
  *  A *placeholder* keeps the name and rights of a user whose tokens a change of the secret ends. It
- *  is a token whose `key` is too short to be one, so nodes of 0.6.0 store and rotate it too.
+ *  is a token whose `key` is too short to be one.
  */
 #ifndef CARTWHEEL_USER_TABLE_H
 #define CARTWHEEL_USER_TABLE_H

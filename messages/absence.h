@@ -2,8 +2,8 @@
  *
  *  That status needs r owners, so with fewer the get is `unavailable`. But a client that reads only
  *  in order to write need not give up. The refusal tells it how far the read has come, and
- *  client/dispatch/prior_read.h says what may follow. Older clients ignore these fields, and older
- *  nodes send none. docs/develop/consistency.md has the table of what is served.
+ *  client/dispatch/prior_read.h says what may follow. docs/develop/consistency.md has the table
+ *  of what is served.
  */
 #ifndef CARTWHEEL_ABSENCE_H
 #define CARTWHEEL_ABSENCE_H

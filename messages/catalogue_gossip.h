@@ -28,7 +28,7 @@
     F (U64, replicas_time, 0, UINT64_MAX)                                                  \
     L (factor, replicas, LIMIT_REGIONS)                                                    \
     F (TEXT, region, 0, LIMIT_NAME_BYTES) /* empty: the default one (core/region.h) */     \
-    /* The rest is for core/machines.h. A node of 0.8.0 passes a row on without it. */      \
+    /* The rest is for core/machines.h. Rows in folders of 0.8.0 lack it. */                \
     F (TEXT, machine, 0, LIMIT_NAME_BYTES)  /* node/machine; empty: the host of `peer` */  \
     F (U64, spread_time, 0, UINT64_MAX)     /* Lamport time; 0: it knows of none */        \
     F (TEXT, shard_of, 0, LIMIT_NAME_BYTES) /* the node's name; empty in its first shard */ \

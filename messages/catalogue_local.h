@@ -175,7 +175,7 @@
 #define FIELDS_suspect(F, L, R) /* coordinator -> gossip here: this peer does not answer */ \
     F (U64, node, 0, UINT64_MAX)
 
-#define FIELDS_use_capabilities(F, L, R) /* coordinator -> gossip here: a write needs these */ \
+#define FIELDS_use_capabilities(F, L, R) /* replica -> gossip here: a purge needs these */     \
     F (U32, capabilities, 0, UINT32_MAX)
 
 #define FIELDS_public_key(F, L, R) F (TEXT, key, 40, 40) /* a public key, in Z85 */

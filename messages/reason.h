@@ -2,9 +2,6 @@
  *
  *  A status says whether something was stored, and a message tells people what to do. A reason is
  *  for a program that has to tell two refusals of one status apart. Most refusals have none.
- *
- *  Released clients up to 0.6.0 search the messages that have a reason now. So those keep the words
- *  in client/call.c.
  */
 /* clang-format off */
 #ifndef CARTWHEEL_REASON_H
@@ -17,7 +14,6 @@
  *  Python and Node.js have the same list. */
 #define REASONS(REASON)                                          \
     REASON (ASK_ANOTHER, ask_another, UNAVAILABLE)               \
-    REASON (OLDER_MEMBER, older_member, UNAVAILABLE)             \
     REASON (UNKNOWN_TOKEN, unknown_token, FORBIDDEN)             \
     REASON (NO_SUCH_MEMBER, no_such_member, BAD_REQUEST)         \
     REASON (PUT_ID_USED, put_id_used, BAD_REQUEST)               \

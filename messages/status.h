@@ -52,7 +52,7 @@ typedef enum {
 /*  A node's answer for one key. A purge in steps uses only the first two. */
 typedef enum { PURGE_DIFFERS, PURGE_AGREED, PURGE_LATER, PURGE_NOT_DUE } purge_verdict_t;
 
-/*  The aim of a purge for one key. All but the first need CAPABILITY_CHANGES. */
+/*  The aim of a purge for one key. */
 typedef enum {
     PURGE_FORGETS, /* a tombstone, or entries of a context */
     PURGE_ENDS,    /* the versions of an expired key are removed */

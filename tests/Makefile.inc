@@ -103,7 +103,6 @@ endif
 check-am: need-criterion
 .PHONY: broken need-criterion quick soak suite test test-programs
 
-include %D%/aliases.am
 include %D%/actors/antientropy/Makefile.inc
 include %D%/actors/coordinator/Makefile.inc
 include %D%/actors/gossip/Makefile.inc

@@ -4,8 +4,8 @@
  *  never falls. They drop and refuse rows of members that went no later, so all tables stay
  *  equal.
  *
- *  A member raises the horizon when the table is nearly full. Each member must answer, have the
- *  same table, and know horizons (0.3.0 does not). No slot may name a dropped member. If a
+ *  A member raises the horizon when the table is nearly full. Each member must answer, and have
+ *  the same table. No slot may name a dropped member. If a
  *  forgotten node returns, it is told that it was removed.
  *
  *  The claim depends on all former members (claim.h), so slots may move when rows are dropped.

@@ -5,7 +5,7 @@
  *  with the notice sends none, and can tell its client that nothing was counted.
  *
  *  Gossip stops after the coordinator and before the replica, which serves throughout the phases
- *  below. A cluster that can have no counts (CAPABILITY_TYPES) skips them.
+ *  below.
  */
 #ifndef CARTWHEEL_STOP_NOTICE_H
 #define CARTWHEEL_STOP_NOTICE_H

@@ -5,7 +5,6 @@
  *  @type {Map<unknown, string>} */
 export const STATUS_OF = new Map([
   ["ask_another", "unavailable"],
-  ["older_member", "unavailable"],
   ["unknown_token", "forbidden"],
   ["no_such_member", "bad_request"],
   ["put_id_used", "bad_request"],

@@ -13,13 +13,9 @@ function only (values) {
     "give the client the option `resolve`; `update` merges them, `newest` picks one, and `values` has them all");
 }
 
-/*  Describes a member that is not enumerable, so that a copy, a comparison or the JSON of a reply has only the node's data.
- *  A program may assign its own member of that name, as it could before 0.11.0. */
-const replaceable = (name, get) => ({
-  configurable: true, get, set (value) { Object.defineProperty(this, name, { value, writable: true, enumerable: true }); },
-});
 function json () { return JSON.parse(this.value?.toString() ?? "null"); }
-const TEXT = { text: replaceable("text", function () { return this.value?.toString() ?? null; }), json: replaceable("json", () => json) };
+/*  These members are not enumerable, so that a copy, a comparison or the JSON of a reply has only the node's data. */
+const TEXT = { text: { get () { return this.value?.toString() ?? null; } }, json: { value: json } };
 const FIELD = { ...TEXT, value: { get () { return only(this); } } };
 const SHORT = {
   ...TEXT,

@@ -97,15 +97,6 @@ uint64_t key_expiry_time (const object_t *object)
     return newest != NULL ? key_expiry_read (newest) : UINT64_MAX;
 }
 
-bool key_expiry_is_single (const object_t *object)
-{
-    uint64_t first_ms, last_ms;
-    s_span (object, &first_ms, &last_ms);
-    const sibling_t *newest = key_expiry_find (object);
-    uint64_t newest_ms = newest != NULL ? key_expiry_read (newest) : UINT64_MAX;
-    return first_ms >= newest_ms && last_ms <= newest_ms;
-}
-
 uint64_t key_expiry_last (const object_t *object, const bytes_t *field)
 {
     key_expiries_t ends;

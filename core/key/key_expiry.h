@@ -44,9 +44,6 @@ uint64_t key_expiry_first (const object_t *object);
  *  time. */
 uint64_t key_expiry_time (const object_t *object);
 
-/*  Returns true if the newest expiry time applies to all values and shares, as 0.5.0 assumes. */
-bool key_expiry_is_single (const object_t *object);
-
 /*  Returns the latest key_expiry_visible_until among the values and shares of a field, or 0 if
  *  there are none. If `field` is NULL, it considers the whole key. */
 uint64_t key_expiry_last (const object_t *object, const bytes_t *field);

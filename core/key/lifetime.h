@@ -4,8 +4,6 @@
  *  A writer acts on the key's lifetime as it has seen it (lifetime_t). That view comes from the
  *  client's context, or else from the home's state. Either may have missed a renewal. So a write to
  *  an expired key begins a new lifetime beside the old one, and removes nothing.
- *
- *  The first write under these rules brings CAPABILITY_LIFETIMES into use.
  */
 #ifndef CARTWHEEL_LIFETIME_H
 #define CARTWHEEL_LIFETIME_H

@@ -79,13 +79,13 @@ size_t object_live (const object_t *object);
 uint64_t object_value_bytes (const object_t *object);
 /*  The newest hybrid clock of its siblings, 0 when there are none. */
 uint64_t object_hlc (const object_t *object);
-/*  Returns true if the state has fields, counters or ballots, which 0.3.0 would lose. */
+/*  Returns true if the state has fields, counters or ballots. */
 bool object_typed (const object_t *object);
 /*  Returns true if a sibling has one of these kinds. */
 bool object_has (const object_t *object, unsigned kinds);
 /*  Returns true if a sibling was written under last-write-wins. */
 bool object_has_latest (const object_t *object);
-/*  Returns true if the state has a renewed value, or a kind that needs CAPABILITY_CHANGES. */
+/*  Returns true if the state has a renewed value, an expiry version, a mark or a fold. */
 bool object_needs_changes (const object_t *object);
 /*  Whether a value or a share belongs to a field. */
 bool object_has_fields (const object_t *object);

@@ -86,8 +86,7 @@ typedef enum {
 #define SIBLING_RENEWED 64u /* a renewed value; with DELETED and a witness's dot: KIND_WITNESS */
 #define SIBLING_FOLD 128u   /* with SHARE: KIND_FOLD; with DELETED: KIND_FOLD_PLAN */
 
-/*  sibling_t.ends of a value that never expires, and overrules no increments (counter_share.h).
- *  Release 0.7.0 reads it alike, because there no value with an expiry time overrules any. */
+/*  sibling_t.ends of a value that never expires, and overrules no increments (counter_share.h). */
 #define SIBLING_SPARES UINT64_MAX
 
 /*  The sizes of sibling_t.value. All numbers are big-endian. */

@@ -26,7 +26,6 @@ from pathlib import Path
 import harness
 from cartwheel import Client
 from cluster import Cluster
-from extents import written
 from pump import cpu_us
 from real_redis import encode
 
@@ -38,6 +37,11 @@ ITEMS = 9900
 FEW_ITEMS = 10
 PAUSE_SECONDS = 0.002  # between two commands of a bystander, on average
 VALUE = b"v" * 100
+
+
+def written(pid: int) -> int:
+    with open("/proc/%d/io" % pid, encoding="ascii") as file:
+        return int(file.read().split()[3])
 
 
 def session():

@@ -127,11 +127,6 @@ class OneNode(Case):
         return [request["op"] for request in node.requests]
 
     @each
-    def test_a_write_that_an_older_member_hinders_is_not_split(self):
-        self.assertEqual(self.faked(["0.4.0"], "add_members", "bad_request", names=[b"a", b"b"]), ["write"])
-        self.assertEqual(self.faked(["mixed"], "add_members", "unavailable", names=[b"a", b"b"]), ["write"])
-
-    @each
     def test_a_refused_set_reads_again(self):
         script = ["ok", "too_many_siblings", "ok"]
         self.assertEqual(self.faked(script, "set", value=b"a"), 2 * ["get", "put"])

@@ -1,8 +1,5 @@
 #!/usr/bin/python3
-"""test_reasons.py - real nodes send each reason, with the words that older clients look for.
-
-`older_member` is left out: each member that may run beside this release has all of its features.
-"""
+"""test_reasons.py - real nodes send each reason."""
 import unittest
 
 import callers
@@ -12,11 +9,6 @@ from cluster import ask
 from commands import REFUSED, Ran
 from harness import Node, wait_for
 from secure import SECONDS, Secure, TokenClient, new_secret
-
-# Released clients up to 0.6.0 search a message for these words.
-WORDS = {"ask_another": "ask another", "unknown_token": "this token is unknown, or was removed",
-         "no_such_member": "there is no member named|node: no member has this name",
-         "siblings_limit": r"the setting limits/siblings allows only \d+$"}
 
 
 class Reasons(unittest.TestCase):
@@ -32,7 +24,6 @@ class Reasons(unittest.TestCase):
 
     def expect(self, reply, reason, limit=None):
         self.assertEqual((reply["status"], reply.get("reason"), reply.get("limit")), (STATUS_OF[reason], reason, limit), reply)
-        self.assertRegex(reply["message"], WORDS[reason])
 
     def expect_of_clients(self, node, reason, call, **fields):
         for language, command in callers.commands().items():

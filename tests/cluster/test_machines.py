@@ -137,19 +137,6 @@ class Machines(ClusterCase):
             named = fields_of(cluster.must("user", "add", "shop"))["nodes"]
             self.assertCountEqual(named, [cluster[index].client_endpoint for index in (0, 3, 4)])
 
-    @unittest.skipUnless(releases.OLDEST, releases.NO_OLDEST)
-    def test_a_member_of_090_spreads_with_the_others(self):
-        cluster = self.new_cluster(0, n=3, r=2, w=2)
-        old = cluster.add()
-        old.program = releases.OLDEST
-        cluster.set_seeds()
-        cluster.start()
-        self.assertEqual(ask(old, op="put", key=b"k", value=b"v", w=1)["status"], "ok")
-        self.grow(cluster, "aab")
-        self.assertIn(b"spread over 3 machines", run(cluster[1], "spread").out)
-        self.assertEqual([crowded(node) for node in cluster.nodes], [0] * 4)
-        self.assertEqual(len({str(ask(node, op="ring")["owners"]) for node in cluster.nodes}), 1)
-
 
 if __name__ == "__main__":
     harness.main()

@@ -38,30 +38,22 @@ class NewDisks(ClusterCase):
         self.assertEqual(ask(cluster[0], op="get", key=b"cart")["values"], [b"milk"])
         self.assertEqual(cluster[0].errors().count("founding cluster"), foundings)
 
-    def return_under_a_stale_name(self, program, words):
+    def test_a_stale_name(self):
         cluster = self.new_cluster(2, partitions=4)
         first, second = cluster.nodes
         name, port = "first" + name_server.DOMAIN, harness.host_port(first.gossip)[1]
         self.server.names[name] = harness.address()
         first.settings["advertise/gossip"] = "tcp://%s:%d" % (name, port)
         cluster.set_seeds(lambda *_: first.settings["advertise/gossip"] + " " + second.gossip)
-        second.program = program
         self.begin(cluster)
         first.kill()
         wipe(first)
         first.settings["listen/gossip"] = "tcp://127.0.0.77:%d" % port
         first.launch()
-        self.logs(first, words % second.gossip)
+        self.logs(first, "the member at %s has not admitted this node yet" % second.gossip)
         self.assertIs(ask(first, op="status")["ready"], False)
         self.server.names[name] = "127.0.0.77"
         self.expect_whole(cluster)
-
-    def test_a_stale_name(self):
-        self.return_under_a_stale_name(None, "the member at %s has not admitted this node yet")
-
-    @unittest.skipUnless(releases.OLDEST, releases.NO_OLDEST)
-    def test_a_stale_name_at_a_seed_of_090(self):
-        self.return_under_a_stale_name(releases.OLDEST, "these seeds may have the cluster's data: %s. They run")
 
     def test_empty_seeds_wait_for_the_one_with_the_data(self):
         cluster = self.new_cluster(3, seeds=seeds_all, partitions=4, settings={"cluster/bootstrap": "all-seeds"})

@@ -1,4 +1,4 @@
-"""test_shards.py - node/shards in a cluster: raised and lowered under load, lost folders, copies, `leave`, closed ports, 0.9.0."""
+"""test_shards.py - node/shards in a cluster: raised and lowered under load, lost folders, copies, `leave`, closed ports."""
 import glob
 import os
 import shutil
@@ -222,17 +222,6 @@ class Shards(harness.Case):
         wait_for(lambda: cluster.slots() == {"node1": 16, "node2": 16} and has_left(cluster[2]), "the end of the leave", SECONDS)
         cluster[2].stop()
         node.host.unfilter(firewall)
-        self.assertEqual((cluster.settle().slots(), cluster.lost()), ({"node1": 16, "node2": 8, "node2#2": 8}, []))
-        cluster.stop()
-
-    def test_shards_join_beside_a_member_of_090(self):
-        if not releases.OLDEST:
-            self.skipTest(releases.NO_OLDEST)
-        cluster = self.make(1, 1)
-        old, node = cluster.nodes
-        old.program = releases.OLDEST
-        cluster.settle().fill()
-        cluster.reshard(node, 2)
         self.assertEqual((cluster.settle().slots(), cluster.lost()), ({"node1": 16, "node2": 8, "node2#2": 8}, []))
         cluster.stop()
 

@@ -15,7 +15,6 @@ import harness
 import releases
 import ways
 from cluster import ClusterCase, ask
-from harness import wait_for
 from http_gateway import Gateway
 from redis_gateway import RedisGateway
 
@@ -158,45 +157,18 @@ class OneVersion(Race):
     def test_a_set_of_the_last_release_replaces_it(self):
         self.expect_sets_to_win(releases.LAST)
 
-    @unittest.skipUnless(releases.REFUSED, releases.NO_REFUSED)
-    def test_a_set_of_080_replaces_it(self):
-        self.expect_sets_to_win(releases.REFUSED)
-
 
 @unittest.skipUnless(releases.LAST, NO_LAST)
 class TwoVersions(Race):
-    @unittest.skipUnless(releases.OLDEST, releases.NO_OLDEST)
-    def test_a_set_replaces_it_if_090_has_served_its_read(self):
+    def test_a_set_replaces_it_if_the_last_release_has_served_its_read(self):
         cluster = self.new_cluster(3, engine="memory", partitions=4)
-        cluster[0].program = releases.OLDEST
+        cluster[0].program = releases.LAST
         self.begin(cluster.start(), cluster[1])
 
         def set_key(key):
             read = ask(cluster[0], op="get", key=key, fields=True, times=True, newest=True)
             ask(self.relay, op="write", key=key, context=read["context"], changes=[{"op": "delete"}, {"op": "put", "value": b"100"}])
         self.assertEqual(self.race(set_key), b"100")
-
-    @unittest.skipUnless(releases.REFUSED, releases.NO_REFUSED)
-    def test_clients_follow_their_node_from_release_to_release(self):
-        cluster = self.new_cluster(1, partitions=4).start()
-        node = cluster[0]
-        gateway = RedisGateway(self, [node]).connect()
-        with contextlib.ExitStack() as stack:
-            found = {name: stack.enter_context(contextlib.closing(callers.Caller(command))) for name, command in callers.commands().items()}
-            for caller in found.values():
-                caller.connect([node.client_endpoint])
-            for program, wanted in (harness.program(), b"107"), (releases.REFUSED, b"100"), (harness.program(), b"107"):
-                node.stop()
-                node.program = program
-                cluster.start()
-                for name, caller in found.items():
-                    key = self.new_key()
-                    wait_for(lambda: gateway.pipeline([["HGET", key, "f"]])[0][0] != "-", "the gateway's node")
-                    gateway("HINCRBY", key, "f", 1000)
-                    read = caller.call("get", key=key, fields=True, times=True, newest=True)
-                    gateway("HINCRBY", key, "f", 7)
-                    caller.call("write", key=key, context=read["context"], changes=[{"op": "put", "field": b"f", "value": b"100"}])
-                    self.assertEqual(gateway("HGET", key, "f"), wanted, name)
 
     def test_the_last_release_reads_it(self):
         cluster = self.new_cluster(1, partitions=4).start()

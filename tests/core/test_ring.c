@@ -1,7 +1,6 @@
 /*  test_ring.c - the partition of a hash, the table of slots, and invalid rings. */
 #include "drive.h"
 
-#include "core/capabilities.h"
 #include "core/rng.h"
 
 Test (ring, a_partition_is_the_share_of_the_hash)
@@ -437,20 +436,4 @@ Test (ring, states_have_names)
     cr_assert_str_eq (member_state_name (MEMBER_JOINING), "joining");
     cr_assert_str_eq (member_state_name (MEMBER_LEFT), "left");
     cr_assert_str_eq (member_state_name (200), "removed");
-}
-
-Test (ring, a_member_lacks_only_capabilities_beyond_the_required_ones)
-{
-    settings_t settings = drive_settings (8, 3, 2, 2);
-    for (unsigned knows = 0; knows < 2; knows++) {
-        message_t *message = drive_snapshot (&settings, 2);
-        message->snapshot.members.items[1].capabilities = knows ? CAPABILITIES_KNOWN : 0;
-        ring_t *ring = ring_new (&message->snapshot);
-        message_destroy (&message);
-        bool asked;
-        cr_assert_null (ring_lacking (ring, CAPABILITIES_REQUIRED, &asked));
-        cr_assert_eq (ring_lacking (ring, CAPABILITIES_KNOWN, &asked) == NULL, knows,
-                      "its row counts");
-        ring_destroy (&ring);
-    }
 }

@@ -125,8 +125,6 @@ static store_t *s_open (const char *folder, durability_t durability, uint64_t ca
         fprintf (stderr, "kill_store: %s\n", why);
         exit (2);
     }
-    store_allow_extents (store, true);
-    store_allow_packing (store, true);
     printf ("recovered %llu\n", (unsigned long long) options.recovery_us);
     fflush (stdout);
     return store;

@@ -1,5 +1,6 @@
 /*  test_formats.c - this version reads the bytes of earlier versions, and they can read its bytes.
- *  tests/formats/frames.c printed tests/formats/VERSION/frames.txt at each release. All versions
+ *  tests/formats/frames.c printed tests/formats/VERSION/frames.txt at each release. Only the last
+ *  release keeps its messages there, and the others their stored records. All versions
  *  must write the states in tests/formats/states.txt with identical bytes.
  *
  *  Later versions may add fields at the end of a record. CONTRIBUTING.md says what to do when a
@@ -13,13 +14,10 @@
 #include "items.h"
 
 #include "messages/message.h"
-#include "messages/pack.h"
-#include "messages/skim.h"
-#include "messages/token.h"
 #include "store/record.h"
 
 #define LINE_BYTES (1u << 20)
-#define MIN_LINES 40
+#define MIN_LINES 5
 #define MIN_STATES 20
 
 static uint8_t s_digit (char digit)
@@ -85,43 +83,12 @@ static bool s_holds (const msgpack_object *now, const msgpack_object *then)
     return holds;
 }
 
-/*  Prints a MAP record like codec_print, but in the order of the pairs in `bytes`. */
-static void s_print_pairs (const schema_t *schema, bytes_t bytes, buffer_t *text)
-{
-    msgpack_object head;
-    size_t at = token_read (bytes, 0, &head), prefix = strlen (schema->name) + strlen (" {");
-    void *item = memory_new (1, schema->size);
-    buffer_print (text, "%s {", schema->name);
-    for (size_t i = 0; i < head.via.map.size; i++) {
-        size_t size = skim_value (bytes, at);
-        size += skim_value (bytes, at + size);
-        buffer_t pair, line;
-        buffer_init (&pair, LINE_BYTES);
-        buffer_init (&line, LINE_BYTES);
-        pack_map (&pair, 1);
-        buffer_append (&pair, bytes.data + at, size);
-        cr_assert_eq (codec_decode (schema, buffer_view (&pair), item, NULL), 0);
-        codec_print (schema, item, &line);
-        buffer_print (text, "%s%.*s", i > 0 ? ", " : "", (int) (line.size - prefix - 1),
-                      (const char *) line.data + prefix);
-        codec_clear (schema, item);
-        buffer_clear (&pair);
-        buffer_clear (&line);
-        at += size;
-    }
-    buffer_print (text, "}");
-    free (item);
-}
-
 static void s_check (const schema_t *schema, const void *item, bytes_t then, bytes_t now,
                      const char *meant)
 {
     buffer_t text;
     buffer_init (&text, LINE_BYTES);
-    if (schema == &request_schema) /* Up to 0.7.0, its operators' fields stood among the others. */
-        s_print_pairs (schema, then, &text);
-    else
-        codec_print (schema, item, &text);
+    codec_print (schema, item, &text);
     buffer_append (&text, "", 1);
     cr_assert (s_says ((const char *) text.data, meant), "it says\n%s\nand said\n%s", text.data,
                meant);

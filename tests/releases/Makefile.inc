@@ -5,7 +5,7 @@ EXTRA_DIST += \
 	%D%/commits
 CLEANFILES += last-release/* release-*/* optimized-*/*
 
-# cartwheeld and cartwheel, in a folder of the target's name: `make last-release release-0.4.0`.
+# cartwheeld and cartwheel, in a folder of the target's name: `make last-release release-0.3.0`.
 build_release = CC='$(CC)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/build
 last-release:
 	@$(build_release) last $@

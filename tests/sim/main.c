@@ -118,14 +118,6 @@ static int s_usage (void)
     return 2;
 }
 
-/*  Two checkers also go by their names in 0.4.0. */
-static const char *s_checker (const char *name)
-{
-    if (strcmp (name, "deed") == 0)
-        return "row-writer";
-    return strcmp (name, "namesakes") == 0 ? "duplicate-name" : name;
-}
-
 /*  The flag that an option without a value sets; NULL: it is no such option. */
 static bool *s_flag (const char *name, options_t *options)
 {
@@ -163,7 +155,7 @@ static int s_options (int argc, char **argv, options_t *options)
         else if (strcmp (argv[i], "--story") == 0 && s_story (value))
             options->story = s_story (value);
         else if (strcmp (argv[i], "--checker") == 0 && *value)
-            options->checker = s_checker (value);
+            options->checker = value;
         else if (strcmp (argv[i], "--seeds") == 0 && numeric)
             options->count = number;
         else if (strcmp (argv[i], "--twice") == 0 && numeric)

@@ -96,7 +96,6 @@ static void s_write (size_t size)
 {
     store_t *store = bdb_rig_open (s_folder);
     bytes_t key = bytes_text ("k");
-    store_allow_extents (store, true);
     cr_assert_eq (size ? store_put (store, STORE_DATA, key, bytes_view (s_data, size))
                        : store_delete (store, STORE_DATA, key),
                   STORE_OK);
@@ -161,22 +160,14 @@ Test (btrees, a_proposal_keeps_the_cell_of_its_record)
     }
 }
 
-Test (btrees, a_value_of_0_3_0_gets_a_cell_when_it_is_written_and_0_3_0_is_locked_out)
+Test (btrees, a_value_of_0_3_0_gets_a_cell_when_it_is_written)
 {
     s_write (WHOLE);
     s_raw_write ("data.db", "k", ONE_CELL);
     s_expect (ONE_CELL);
-    cr_assert_eq (s_entries ("slots.db"), 0);
     s_write (ONE_CELL);
     s_expect (ONE_CELL);
     cr_assert_eq (s_entries ("data.db"), 2);
-    DB *db = s_raw_open ("slots.db");
-    char name[] = "cells";
-    DBT key = {.data = name, .size = sizeof name - 1}, row = {0};
-    slot_t slot;
-    cr_assert_eq (db->get (db, NULL, &key, &row, 0), 0);
-    cr_assert_neq (codec_decode (&slot_schema, bytes_view (row.data, row.size), &slot, NULL), 0);
-    s_raw_close (db);
 }
 
 Test (btrees, a_value_ends_before_a_missing_or_wrong_cell_and_is_mended_by_a_write)
@@ -227,17 +218,6 @@ Test (btrees, a_missing_or_wrong_base_leaves_the_header_and_is_mended_by_a_write
         s_write (OVERFLOWING);
         s_expect (OVERFLOWING);
     }
-}
-
-Test (btrees, a_folder_with_pieces_is_refused_and_does_not_count_as_damaged)
-{
-    s_write (WHOLE);
-    s_raw_write ("slots.db", "pieces", 1);
-    store_options_t options = {.folder = s_folder, .cache_bytes = 1u << 20, .page_bytes = 4096};
-    cr_assert_null (bdb_open (&options, bdb_rig_why));
-    cr_assert_not (options.damaged);
-    cr_assert (strstr (bdb_rig_why, "cartwheel export"), "%s", bdb_rig_why);
-    cr_assert_eq (s_entries ("data.db"), 1);
 }
 
 static off_t s_file_bytes (const char *name)

@@ -23,7 +23,6 @@ static void s_reopen (void)
 {
     store_destroy (&s_store);
     s_store = bdb_rig_open (s_folder);
-    store_allow_extents (s_store, true);
 }
 
 static void s_init (void)
@@ -195,8 +194,6 @@ Test (extents, a_small_change_logs_little, .timeout = 600)
     cr_assert_lt (s_cost (160000, 160, RECORD_TYPED), 10000);
     cr_assert_lt (store_size (s_store, STORE_DATA), 3 * 160000);
     cr_assert_gt (s_cost (3000, 0, 0), 6000, "a plain value stays whole");
-    store_allow_extents (s_store, false);
-    cr_assert_gt (s_cost (3000, 0, RECORD_ENDS), 6000);
 }
 
 /*  The bytes that a put of the model's record logs. */

@@ -155,15 +155,13 @@ Test (packed, spoiled_bytes_give_no_wrong_record_and_pass_no_bound, .timeout = 3
 
 /* ---- in a store ---- */
 
-static void s_reopen (bool packs)
+static void s_reopen (void)
 {
     store_options_t options = {
         .folder = s_folder, .cache_bytes = 4u << 20, .page_bytes = s_page_bytes};
     store_destroy (&s_store);
     s_store = bdb_open (&options, bdb_rig_why);
     cr_assert_not_null (s_store, "%s", bdb_rig_why);
-    store_allow_extents (s_store, true);
-    store_allow_packing (s_store, packs);
 }
 
 static store_database_t s_database (size_t number)
@@ -245,7 +243,7 @@ static void s_run_model (uint32_t page_bytes)
     store_compaction_t job = {.ended = true};
     s_page_bytes = page_bytes;
     for (unsigned round = 0; round < 6; round++) {
-        s_reopen (round > 0); /* It begins as a folder of 0.7.0. */
+        s_reopen ();
         memcpy (s_model, s_committed, sizeof s_model);
         s_check_all ();
         if (round % 3 == 2) /* With very many live bytes, it works in place. */
@@ -270,7 +268,7 @@ static void s_run_model (uint32_t page_bytes)
     store_destroy (&s_store);
     folder_remove (s_folder);
     memcpy (s_folder, copy, sizeof copy);
-    s_reopen (false);
+    s_reopen ();
     s_check_all ();
 }
 
@@ -298,9 +296,9 @@ static ssize_t s_count_pages (int file, const void *data, size_t size)
 }
 
 /*  The pages that it takes to renew all sessions of this size, each through a new actor. */
-static size_t s_renewal_pages (size_t size, bool packs)
+static size_t s_renewal_pages (size_t size)
 {
-    s_reopen (packs);
+    s_reopen ();
     for (uint64_t renewals = 0; renewals < 2; renewals++) {
         s_pages_written = 0;
         for (size_t i = 0; i < KEYS; i++) {
@@ -319,11 +317,10 @@ static size_t s_renewal_pages (size_t size, bool packs)
 Test (packed, a_renewal_writes_no_page_of_a_value, .timeout = 600)
 {
     kernel.write = s_count_pages;
-    cr_assert_gt (s_renewal_pages (1024, false), KEYS / 4);
     /* With these sizes, the stub has room for another actor. */
     static const size_t sizes[] = {950, 1024, 1100, 1500, 1850};
     for (size_t i = 0; i < sizeof sizes / sizeof *sizes; i++) {
-        size_t pages = s_renewal_pages (sizes[i], true);
+        size_t pages = s_renewal_pages (sizes[i]);
         cr_assert_lt (pages, KEYS / 5, "%zu bytes: %zu pages", sizes[i], pages);
     }
 }

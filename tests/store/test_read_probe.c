@@ -97,6 +97,8 @@ static bytes_t s_value (uint32_t number)
 {
     static uint8_t data[VALUE_MAX];
     memset (data, (int) (number + s_versions[number]) % 128, s_sizes[number]);
+    if (s_sizes[number] == VALUE_MAX) /* It stays whole, without the flags for extents. */
+        data[3] = 0;
     return bytes_view (data, s_sizes[number]);
 }
 
@@ -246,7 +248,6 @@ Test (read_probe, a_hot_record_is_never_outdated)
 Test (read_probe, a_record_in_extents_is_read_without_a_wait_and_can_be_hot)
 {
     s_open (EAGAIN, 1000, 5000);
-    store_allow_extents (s_store, true);
     for (uint32_t i = 0; i < 2000; i++) { /* Three values in four have the flags for extents. */
         s_versions[i / 2]--;
         s_put (i / 2, 5010 + i % 2 * 10);
@@ -440,7 +441,6 @@ Test (read_probe, few_inserts_of_records_with_a_base_wait)
     for (uint32_t i = 0; i < 360; i++) {
         if (i == 300)
             s_chill ();
-        store_allow_extents (s_store, true);
         s_key (key, i);
         bytes_t name = bytes_view (key, sizeof key);
         while (store_probe_put (s_store, STORE_DATA, name, sizeof value) == STORE_COLD)

@@ -235,7 +235,6 @@ Test (reserve, large_records_outlast_a_full_disk, .timeout = 120)
     uint64_t number = 0;
     for (unsigned round = 0; round < 8; round++) {
         store_t *store = bdb_rig_open (folder);
-        store_allow_extents (store, true);
         if (round > 0 && !s_has_visits (store, number))
             cr_assert (s_has_visits (store, ++number), "round %u", round);
         for (; number < VISITED_KEYS; number++)

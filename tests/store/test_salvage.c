@@ -136,8 +136,6 @@ static void s_make (rig_t *rig, uint64_t seed, bool killed)
         .folder = live, .cache_bytes = CACHE_BYTES, .page_bytes = rig->page_bytes};
     store_t *store = bdb_open (&options, bdb_rig_why);
     cr_assert_not_null (store, "%s", bdb_rig_why);
-    store_allow_extents (store, true);
-    store_allow_packing (store, true);
     cr_assert_eq (store_put (store, STORE_MEMBERS, bytes_text ("charter"), bytes_text ("row")),
                   STORE_OK);
     uint64_t checkpoint = STEPS / 2 + rng_below (&rig->rng, STEPS / 2 - 100);

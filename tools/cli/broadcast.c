@@ -89,7 +89,6 @@ static void s_note_stranger (callee_t *member)
 static const contact_t *s_work (callee_t *member, const char *op, uint32_t wait_ms)
 {
     if (contact_work (&member->detour)) {
-        /* A node of an old release may answer for itself. */
         member->answered =
             member->detour.status == CW_OK &&
             (strcmp (op, "status") != 0 ||

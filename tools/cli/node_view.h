@@ -1,5 +1,5 @@
 /*  node_view.h - the nodes and machines in a reply to `status`, which lists each shard as a member
- *  (core/machines.h). Nodes of 0.8.0 name neither, so each member is then a node and a machine.
+ *  (core/machines.h).
  */
 #ifndef CARTWHEEL_NODE_VIEW_H
 #define CARTWHEEL_NODE_VIEW_H

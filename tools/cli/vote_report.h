@@ -1,5 +1,5 @@
 /*  vote_report.h - the words of `status`, `plan` and the dashboard about conditional writes. The
- *  node has counted the votes (actors/coordinator/reports/margins.h). Nodes of 0.6.0 report none.
+ *  node has counted the votes (actors/coordinator/reports/margins.h).
  */
 #ifndef CARTWHEEL_VOTE_REPORT_H
 #define CARTWHEEL_VOTE_REPORT_H

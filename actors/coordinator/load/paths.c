@@ -347,7 +347,7 @@ void paths_describe (const coordinator_t *self, uint64_t node, member_status_t *
     if (member->reachable && shortage != SHORTAGE_NONE)
         GIVE (member_status, member, overload,
               bytes_text (shortage == SHORTAGE_DISK ? "disk" : "cpu"));
-    if (member->reachable && shortage == SHORTAGE_LINK) /* Tools of 0.8.0 know no third word. */
+    if (member->reachable && shortage == SHORTAGE_LINK) /* `overload` has only two words. */
         GIVE (member_status, member, link_bound, true);
     if (member->reachable && s_dissents (self, node)) {
         const member_t *missed = s_disputed (self, node);

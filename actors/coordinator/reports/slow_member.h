@@ -2,8 +2,7 @@
  *
  *  Each member reports its late probes (actors/gossip/detector/latency_sampler.h). It is *slow* if
  *  one of them is recent, and most other nodes of its region have far fewer. So a load that delays
- *  all nodes makes none slow. A node counts once, by its worst shard. Members of 0.9.0 report
- *  nothing, and do not count. The result routes no request.
+ *  all nodes makes none slow. A node counts once, by its worst shard. The result routes no request.
  */
 #ifndef CARTWHEEL_SLOW_MEMBER_H
 #define CARTWHEEL_SLOW_MEMBER_H

@@ -10,7 +10,7 @@
  *  that one has answered a probe or is found down. A large cluster skips this wait after a pause.
  *
  *  After lost probes within its region, or a fault of its port or disk, a node returns only for
- *  that region. So a cut between regions leaves reads local. A member of 0.9.0 names no hints.
+ *  that region. So a cut between regions leaves reads local.
  */
 #ifndef CARTWHEEL_HINT_NEWS_H
 #define CARTWHEEL_HINT_NEWS_H

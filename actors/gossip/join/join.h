@@ -29,9 +29,6 @@ typedef struct {
     size_t name_conflicts_count;
 } join_t;
 
-/*  Returns true if the sender's settings differ, or if it is in another cluster and both hold data.
- *  `why` then has a sentence, and takes LIMIT_SENTENCE_BYTES. */
-bool join_differs (const gossip_t *self, const hello_t *hello, char *why);
 /*  Another node asks whether there is a cluster, or answers that there is one. `hello` is that
  *  of the message, a `greet` or `digest`. */
 void join_greet (gossip_t *self, const hello_t *hello, const message_t *message,

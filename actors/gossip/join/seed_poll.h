@@ -4,8 +4,7 @@
  *  cluster. A stale name can lead to another seed, so one node's answer counts for one seed.
  *
  *  With `timeout`, a silent seed counts as absent, unless it has accepted the connection. Such a
- *  seed runs. Before 0.10.0, it answers only at this node's advertised name, which may be stale. So
- *  the node waits until cached names have expired.
+ *  seed runs. It may be frozen, or its answers may not arrive, so the node waits longer for it.
  *
  *  bootstrap_guard.h has the other condition: no node has reported a cluster.
  */

@@ -5,7 +5,7 @@
  *  members of its old machine get the new name with it. Those that had the new name get a name that
  *  no machine has, unless another present node is there too.
  *
- *  Only rows change, and the claim's rules do not. So nodes of 0.9.0 compute the same placement.
+ *  Only rows change, and the claim's rules do not.
  */
 #ifndef CARTWHEEL_GOSSIP_RELOCATION_H
 #define CARTWHEEL_GOSSIP_RELOCATION_H

@@ -107,8 +107,6 @@ void replication_factor_ask (gossip_t *self, const admin_t *admin, effects_t *ef
         admin_reply (admin->request, STATUS_BAD_REQUEST, why, effects);
         return;
     }
-    if (admin->deciding.size > 0)
-        upgrade_use (self, CAPABILITY_VOTERS);
     if (known.time == 0 && replication_compare (&known, &wanted) == 0) {
         admin_reply (admin->request, STATUS_OK, "", effects);
         return;

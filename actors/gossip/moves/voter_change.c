@@ -5,7 +5,6 @@
 
 #include "core/capabilities.h"
 #include "actors/gossip/gossip_state.h"
-#include "actors/gossip/upgrade.h"
 
 /*  Returns a view of the partition's newest rows, which it copies to `rows`. */
 static partition_view_t s_view (const gossip_t *self, uint32_t partition,
@@ -63,8 +62,6 @@ static bool s_may_begin (const gossip_t *self, const partition_view_t *view,
 static bool s_follow (gossip_t *self, const partition_view_t *view, const replication_t *wanted)
 {
     voters_t record = voters_of (view->rows, view->count), next;
-    if (record.term != 0)
-        upgrade_use (self, CAPABILITY_VOTERS);
     /* A new version would restart a move or a rebuild. */
     for (const slot_t *row = view->rows; row < view->rows + view->count; row++)
         if (row->owner == self->node && row_stage (row) == STAGE_OPEN && slot_is_whole (row) &&
@@ -76,7 +73,6 @@ static bool s_follow (gossip_t *self, const partition_view_t *view, const replic
         return true;
     if (!s_may_begin (self, view, wanted, next))
         return false;
-    upgrade_use (self, CAPABILITY_VOTERS);
     s_write (self, *cluster_state_newest_slot (&self->table, author->partition, author->slot),
              next);
     return true;

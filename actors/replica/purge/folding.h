@@ -22,10 +22,9 @@ uint64_t folding_due_us (const replica_t *self);
 int folding_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
 
 /*  Whether a step is due for the key; `entry` then gets all but the key. `wait_ms` gets the time
- *  until the next look at an unchanged key, at most `delete/grace`. It may ask gossip for
- *  CAPABILITY_CHANGES. */
+ *  until the next look at an unchanged key, at most `delete/grace`. */
 bool folding_look (replica_t *self, const object_t *object, uint64_t wall_ms, purge_entry_t *entry,
-                   uint64_t *wait_ms, effects_t *effects);
+                   uint64_t *wait_ms);
 
 /*  A step of the purge, at an owner. `held` gets whether it may continue. STORE_OK or
  *  STORE_FAILED. */

@@ -112,7 +112,7 @@ static int s_take_step (replica_t *self, purge_task_t *task, int slot, bool *hel
                         effects_t *effects)
 {
     purge_step_t step = (purge_step_t) task->purge->step;
-    if (purge_entry_goes_by_age (task->entry)) /* Only an older release asks for it here. */
+    if (purge_entry_goes_by_age (task->entry)) /* Those have other steps (aged_purge.h). */
         return STORE_OK;
     if (task->entry->aim == PURGE_FOLDS)
         return s_fold_step (self, task, slot, held, effects);

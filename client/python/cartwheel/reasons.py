@@ -6,7 +6,6 @@ from typing import Mapping, Optional
 # The only status that goes with each reason, as in messages/reason.h.
 STATUS_OF = {
     "ask_another": "unavailable",
-    "older_member": "unavailable",
     "unknown_token": "forbidden",
     "no_such_member": "bad_request",
     "put_id_used": "bad_request",

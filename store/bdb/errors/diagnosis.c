@@ -67,8 +67,6 @@ static const diagnosis_t s_causes[] = {
      "start the version of cartwheeld that wrote it"},
     {DB_OLD_VERSION, NULL, "was written by another version of Berkeley DB",
      "start the version of cartwheeld that wrote it"},
-    {DIAGNOSIS_PIECES, NULL, "has records in pieces, a format that only builds before 0.4.0 wrote",
-     "start 0.4.0 on it, run `cartwheel export`, and import the file into an empty folder"},
 };
 
 /*  Kinds of damage. They are matched last, because a failing disk causes all of them too. */

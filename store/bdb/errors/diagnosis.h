@@ -9,8 +9,6 @@
 #define DIAGNOSIS_MISSING "is missing"
 #define DIAGNOSIS_SHORT "was on disk up to"
 #define DIAGNOSIS_CHECKSUM "checksum error"
-/* The error of btrees_open for a folder that no release wrote. Berkeley DB leaves it unused. */
-#define DIAGNOSIS_PIECES (-1000)
 /* This error means that an open file was deleted, moved or replaced (presence.h). */
 #define DIAGNOSIS_GONE (-1001)
 /* This error means that Berkeley DB has an unsafe setting (settings_check.h). */

@@ -13,8 +13,7 @@
 
 #include "store/record.h"
 
-/*  The record's header comes first, and then a tag. So a scan of headers needs no special case, and
- *  an older release counts the record rightly before it refuses the folder. */
+/*  The record's header comes first, and then a tag. So a scan of headers needs no special case. */
 #define EXTENTS_HEAD_BYTES (RECORD_HEADER_BYTES + 10u)
 
 /*  Returns true if the entry has the tag of extents after the record's header. */

@@ -71,7 +71,7 @@ static int s_probe_holes (const read_probe_t *self, unsigned per_slab)
     return result;
 }
 
-int read_probe_key (const read_probe_t *self, bytes_t key, size_t put_bytes, bool extents)
+int read_probe_key (const read_probe_t *self, bytes_t key, size_t put_bytes)
 {
     static const stub_t none = {0};
     size_t page_bytes = put_bytes > 0 ? s_page_bytes (self) : 0;
@@ -81,7 +81,7 @@ int read_probe_key (const read_probe_t *self, bytes_t key, size_t put_bytes, boo
     readers_probe (self->readers,
                    (read_ahead_t){.value = true, .room = put_bytes > 0 ? (uint32_t) entry : 0});
     int error = s_end (self, btrees_probe (self->trees, self->database, key, &present));
-    if (!error && extents && put_bytes > STORE_EXTENTS_MIN_BYTES) {
+    if (!error && put_bytes > STORE_EXTENTS_MIN_BYTES) {
         readers_probe (self->readers, (read_ahead_t){.room = (uint32_t) entry});
         error = s_end (self, btrees_probe_base (self->trees, self->database, put_bytes));
     }

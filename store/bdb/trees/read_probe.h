@@ -21,8 +21,7 @@ typedef struct {
     DB *db;
 } read_probe_t;
 
-/*  `extents`: the put may use them (store_allow_extents). */
-int read_probe_key (const read_probe_t *self, bytes_t key, size_t put_bytes, bool extents);
+int read_probe_key (const read_probe_t *self, bytes_t key, size_t put_bytes);
 int read_probe_scan (const read_probe_t *self, bytes_t first, bytes_t end, size_t prefix,
                      store_visit_fn *visit, void *argument);
 

@@ -1,5 +1,4 @@
 /*  test_add.c - the choice of the home that counts an add, and the ticket in the reply. */
-#include "core/capabilities.h"
 #include "core/key/counter_ticket.h"
 #include "fence_rig.h"
 
@@ -10,7 +9,6 @@ static void s_open (rig_t *rig)
 {
     rig_open (rig, 3, 2, 2);
     message_t *snapshot = drive_snapshot (&rig->settings, 3);
-    snapshot->snapshot.identity.used = CAPABILITY_TYPES;
     snapshot->snapshot.settled = true;
     drive_message (&rig->drive, 0, ROLE_GOSSIP, snapshot);
     rig_peers (rig, 3, 0, 1);

@@ -1,7 +1,6 @@
 /*  test_expiry.c - puts with a ttl are accepted only when every member supports expiry. Reads use
  *  this node's clock.
  */
-#include "core/capabilities.h"
 #include "put_rig.h"
 
 #define TTL_S 60u
@@ -13,36 +12,12 @@ static void s_put (rig_t *rig)
     rig_ask (rig, &request);
 }
 
-/*  Delivers node 2's capabilities from the local gossip. */
-static void s_hear (rig_t *rig, uint64_t capabilities)
-{
-    message_t *message = message_new (MESSAGE_peers);
-    peer_status_list_t *peers = &message->peers.peers;
-    peers->items = memory_new (1, sizeof (peer_status_t));
-    peers->items[peers->count++] = (peer_status_t){.node = 2,
-                                                   .reachable = true,
-                                                   .stamp = {.nonce = 7, .clock_ms = 7},
-                                                   .capabilities = capabilities};
-    drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
-}
-
-Test (expiry, the_first_one_waits_until_it_is_written_down)
+Test (expiry, a_ttl_counts_from_when_the_write_came)
 {
     rig_t rig;
     rig_open (&rig, 2, 1, 1);
-    s_hear (&rig, CAPABILITIES_KNOWN);
     s_put (&rig);
-    cr_assert_eq (rig_asked (&rig, MESSAGE_mint), 0);
-    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_use_capabilities), 1);
-    uint64_t ends_ms = rig.drive.wall_ms + TTL_S * 1000;
-    message_t *snapshot = drive_snapshot (&rig.settings, 2);
-    snapshot->snapshot.identity.used = CAPABILITY_TYPES;
-    snapshot->snapshot.settled = true;
-    drive_message (&rig.drive, 0, ROLE_GOSSIP, snapshot);
-    rig.drive.now_us += 20 * MS;
-    drive_kind (&rig.drive, EVENT_TICK);
-    rig_note (&rig);
-    cr_assert_eq (put_mint (&rig, 1)->ends, ends_ms, "its time counts from when it came");
+    cr_assert_eq (put_mint (&rig, 1)->ends, rig.drive.wall_ms + TTL_S * 1000);
     rig_close (&rig);
 }
 

@@ -1,5 +1,4 @@
 /*  test_fields.c - reads and writes of a key's fields: the values and the context in a reply. */
-#include "core/capabilities.h"
 #include "put_rig.h"
 
 static const dot_t s_dots[] = {{.actor = 1, .counter = 1}, {1, 2}, {1, 3}, {1, 4}};
@@ -68,7 +67,6 @@ Test (fields, a_context_covers_what_its_reply_shows)
 static void s_adopt (rig_t *rig)
 {
     message_t *snapshot = drive_snapshot (&rig->settings, 2);
-    snapshot->snapshot.identity.used = CAPABILITY_TYPES;
     snapshot->snapshot.settled = true;
     drive_message (&rig->drive, 0, ROLE_GOSSIP, snapshot);
 }

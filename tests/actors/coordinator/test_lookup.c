@@ -1,12 +1,10 @@
 /*  test_lookup.c - the read before a write that depends on the key's end. */
-#include "core/capabilities.h"
 #include "put_rig.h"
 
-static void s_open (rig_t *rig, uint32_t used)
+static void s_open (rig_t *rig)
 {
     rig_open (rig, 3, 2, 1);
     message_t *snapshot = drive_snapshot (&rig->settings, 3);
-    snapshot->snapshot.identity.used = used;
     snapshot->snapshot.settled = true;
     drive_message (&rig->drive, 0, ROLE_GOSSIP, snapshot);
     rig_peers (rig, 3, 0, 1);
@@ -22,7 +20,7 @@ static bytes_t s_state (void)
 /*  Begins a `persist`. Node 1 lacks the key, and the others have not answered. */
 static void s_begin_lookup (rig_t *rig)
 {
-    s_open (rig, CAPABILITY_TYPES | CAPABILITY_CHANGES);
+    s_open (rig);
     request_t request = rig_about ("persist");
     rig_ask (rig, &request);
     cr_assert_eq (rig_asked (rig, MESSAGE_read), NODE (1) | NODE (2));
@@ -58,7 +56,7 @@ Test (lookup, the_write_goes_on_although_owners_are_silent)
 Test (lookup, a_renewal_of_a_missing_key_waits_for_no_home)
 {
     rig_t rig;
-    s_open (&rig, CAPABILITY_TYPES | CAPABILITY_CHANGES);
+    s_open (&rig);
     request_t request = rig_about ("persist");
     rig_ask (&rig, &request);
     cr_assert_eq (rig_asked (&rig, MESSAGE_read), NODE (1) | NODE (2));

@@ -40,7 +40,6 @@ static bool s_finish (rig_t *rig)
                                          .version = rig_version (rig, 1, 0),
                                          .state = object_encode (&object)};
     rig_from (rig, 1, message);
-    cr_assert_eq (drive_sent_count (&rig->drive, MESSAGE_use_capabilities), 0);
     bool resent = rig_asked (rig, MESSAGE_replicate) & NODE (1);
     uint64_t hash =
         hash_bytes (drive_sent (&rig->drive, MESSAGE_replicate, 0)->message->replicate.state);
@@ -149,7 +148,6 @@ Test (repeats, a_late_try_renews_no_key_that_its_resend_has_found_missing)
         rig_t rig;
         rig_open (&rig, 3, 1, 1);
         message_t *snapshot = drive_snapshot (&rig.settings, 3);
-        snapshot->snapshot.identity.used = CAPABILITY_TYPES | CAPABILITY_CHANGES;
         snapshot->snapshot.settled = true;
         drive_message (&rig.drive, 0, ROLE_GOSSIP, snapshot);
         s_peers (&rig, 3, 0, CAPABILITIES_KNOWN);

@@ -233,8 +233,8 @@ Test (report, a_pause_explains_overdue_purges_unless_they_are_blocked)
         purge_cause_t cause;
         bool paused;
         const char *said;
-    } cases[] = {{PURGE_CAUSE_RELEASE, false, "release"},
-                 {PURGE_CAUSE_RELEASE, true, "paused"},
+    } cases[] = {{PURGE_CAUSE_HINTS, false, "hints"},
+                 {PURGE_CAUSE_HINTS, true, "paused"},
                  {PURGE_CAUSE_DOWN, true, "down"}};
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         rig_t rig;

@@ -1,5 +1,4 @@
 /*  test_waiting.c - requests in the first moment of a start wait for it, within their time-outs. */
-#include "core/capabilities.h"
 #include "coordinator_rig.h"
 
 #define TIMEOUT_MS 8000u
@@ -188,26 +187,6 @@ Test (waiting, a_read_that_began_on_outdated_rows_waits_too)
     }
 }
 
-Test (waiting, a_first_ttl_is_not_held_back_by_the_old_row_of_a_silent_member)
-{
-    for (int known = 0; known < 2; known++) {
-        rig_t rig;
-        s_open (&rig);
-        message_t *message = drive_snapshot (&rig.settings, 3);
-        member_t *members = message->snapshot.members.items;
-        members[1].capabilities = CAPABILITIES_KNOWN;
-        members[2].capabilities = known ? CAPABILITIES_KNOWN : 0;
-        members[2].reachable = false;
-        drive_message (&rig.drive, 0, ROLE_GOSSIP, message);
-        request_t request = rig_put ("milk");
-        GIVE (request, &request, ttl, 60);
-        s_ask_in_vain (&rig, request);
-        s_pass (&rig, 5000);
-        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_use_capabilities), 1);
-        rig_close (&rig);
-    }
-}
-
 Test (waiting, a_write_is_dated_by_the_clocks_that_it_has_waited_for)
 {
     rig_t rig;
@@ -216,7 +195,6 @@ Test (waiting, a_write_is_dated_by_the_clocks_that_it_has_waited_for)
     GIVE (request, &request, ttl, 60);
     s_ask_in_vain (&rig, request);
     message_t *message = drive_snapshot (&rig.settings, 3);
-    message->snapshot.identity.used = CAPABILITY_TYPES;
     drive_message (&rig.drive, 0, ROLE_GOSSIP, message);
     uint64_t true_ms = rig.drive.wall_ms + 3600000;
     message = message_new (MESSAGE_peers);

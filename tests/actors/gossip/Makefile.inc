@@ -4,7 +4,6 @@ unit_tests += %D%/unit
 %C%_unit_SOURCES = \
 	%D%/incarnation_rig.h \
 	%D%/mesh.h \
-	%D%/release_rig.h \
 	%D%/removal_rig.h \
 	%D%/test_backpressure.c \
 	%D%/test_bootstrap.c \
@@ -19,7 +18,6 @@ unit_tests += %D%/unit
 	%D%/test_leaving.c \
 	%D%/test_membership.c \
 	%D%/test_neighbours.c \
-	%D%/test_old_release.c \
 	%D%/test_placement.c \
 	%D%/test_removal.c \
 	%D%/test_removal_conflicts.c \

@@ -1,15 +1,11 @@
 /*  test_stop_notice.c - the peers of a node that stops know it before the node ends. */
-#include "core/capabilities.h"
 #include "mesh.h"
 
 /*  Two nodes; the second begins to stop. */
-static void s_open (mesh_t *mesh, uint32_t used)
+static void s_open (mesh_t *mesh)
 {
     mesh_open_cluster (mesh, 2, 2);
-    message_t *message = message_new (MESSAGE_use_capabilities);
-    message->use_capabilities.capabilities = used;
     mesh_run (mesh, 3 * SECOND);
-    mesh_tell (mesh, 1, ROLE_COORDINATOR, message);
     mesh_step (mesh, &mesh->nodes[1], (event_t){.kind = EVENT_STOP});
 }
 
@@ -27,7 +23,7 @@ static const peer_status_t *s_peer (const mesh_t *mesh)
 Test (stop_notice, holds_until_the_next_process_has_answered)
 {
     mesh_t mesh;
-    s_open (&mesh, CAPABILITY_TYPES);
+    s_open (&mesh);
     cr_assert (s_busy_after (&mesh, 700 * MS) && s_peer (&mesh)->refuses == 0);
     cr_assert (s_busy_after (&mesh, 200 * MS) && s_peer (&mesh)->refuses == REFUSES_ADDS);
     cr_assert_not (s_busy_after (&mesh, 200 * MS));
@@ -46,17 +42,9 @@ Test (stop_notice, holds_until_the_next_process_has_answered)
 Test (stop_notice, a_silent_peer_delays_the_stop_by_two_seconds)
 {
     mesh_t mesh;
-    s_open (&mesh, CAPABILITY_TYPES);
+    s_open (&mesh);
     mesh_stop (&mesh, 0);
     cr_assert (s_busy_after (&mesh, 1900 * MS));
     cr_assert_not (s_busy_after (&mesh, 100 * MS));
-    mesh_close (&mesh);
-}
-
-Test (stop_notice, is_skipped_without_counts)
-{
-    mesh_t mesh;
-    s_open (&mesh, 0);
-    cr_assert_not (s_busy_after (&mesh, 0));
     mesh_close (&mesh);
 }

@@ -159,12 +159,11 @@ static inline const message_t *rig_only (rig_t *rig, message_type_t type)
     return effect->message;
 }
 
-/*  Asserts that the last step had no effects. A large key may cause two, which are allowed: the
- *  first use of CAPABILITY_LARGE_KEYS, and the warning that the key is near a limit. */
+/*  Asserts that the last step had no effects. A large key may cause the warning that it is near a
+ *  limit, which is allowed. */
 static inline void rig_silent (rig_t *rig)
 {
-    const effect_t *use = drive_sent (&rig->drive, MESSAGE_use_capabilities, 0);
-    size_t allowed = use && use->message->use_capabilities.capabilities == CAPABILITY_LARGE_KEYS;
+    size_t allowed = 0;
     for (size_t i = 0; i < rig->drive.effects.count; i++) {
         const effect_t *effect = &rig->drive.effects.items[i];
         allowed += effect->unpublished && strstr (effect->text, "is near a limit");

@@ -49,7 +49,7 @@ static void s_open_as (rig_t *rig, uint32_t used, uint64_t first)
     rig->settings.grace_s = s_replica (rig)->settings.grace_s = DAY_S;
     rig->drive.wall_ms -= rig->drive.wall_ms % 1000;
     message_t *message = drive_snapshot (&rig->settings, 3);
-    message->snapshot.identity.used = used | CAPABILITY_PAXOS;
+    message->snapshot.identity.used = used;
     message->snapshot.slots.items[0].owner = first;
     message->snapshot.slots.items[first - 1].owner = 1;
     drive_message (&rig->drive, 0, ROLE_GOSSIP, message);

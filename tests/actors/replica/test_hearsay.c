@@ -42,7 +42,6 @@ static void s_open (rig_t *rig, dot_t dot)
     drive_close (&rig->drive);
     rig_restart (rig, dot.counter); /* Each home needs an actor of its own. */
     message_t *snapshot = drive_snapshot (&rig->settings, 3);
-    snapshot->snapshot.identity.used = CAPABILITY_LIFETIMES | CAPABILITY_PACKED;
     drive_message (&rig->drive, 0, ROLE_GOSSIP, snapshot);
     s_merge (rig, &(sibling_t){.dot = dot}, 1);
 }

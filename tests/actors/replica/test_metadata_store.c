@@ -39,26 +39,29 @@ static void s_check (store_t *store, const snapshot_t *table)
 
 Test (metadata_store, a_release_refuses_a_folder_whose_versions_it_does_not_know)
 {
-    settings_t settings = {.n = 1};
     char why[LIMIT_SENTENCE_BYTES];
-    store_t *store = memory_store_new (DURABILITY_BATCH);
-    snapshot_t table = {.identity = {.node = 1, .n = 1}};
-    for (size_t i = 0; i < LIMIT_NAME_BYTES; i++) {
-        settings.name[i] = 'n';
-        table.identity.node_name = bytes_text (settings.name);
-        table.identity.used = i % 3 ? CAPABILITY_CHANGES : CAPABILITY_TYPES;
-        s_persist (store, &table);
-        s_check (store, &table);
-        bytes_t row;
-        identity_t older; /* as 0.4.0 reads it */
-        cr_assert_eq (store_get (store, STORE_MEMBERS, bytes_text ("charter"), &row), STORE_OK);
-        cr_assert_eq (codec_decode (&identity_schema, row, &older, NULL), 0);
-        cr_assert_eq (identity_agrees (&older, &settings, why), i % 3 == 0);
-        cr_assert (i != 1 || strstr (why, "node nn of Cartwheel 0.5.0 or later"));
+    cr_assert (identity_is_readable (&(identity_t){.used = CAPABILITIES_KNOWN}, why));
+    cr_assert_not (identity_is_readable (&(identity_t){.used = CAPABILITIES_KNOWN + 1}, why));
+    cr_assert (strstr (why, "newer release"));
+}
+
+Test (metadata_store, the_guard_in_an_identity_of_0_13_is_removed)
+{
+    const identity_t guarded[] = {
+        {.node = 1,
+         .n = 1,
+         .policy = 1,
+         .node_name =
+             bytes_text ("n of Cartwheel 0.5.0 or later (this older release cannot read it)")},
+        {.node = 1, .n = 1, .policy = 0x81, .node_name = bytes_text ("n")}};
+    for (size_t i = 0; i < 2; i++) {
+        store_t *store = memory_store_new (DURABILITY_BATCH);
+        s_persist (store, &(snapshot_t){.identity = guarded[i]});
+        s_check (store,
+                 &(snapshot_t){
+                     .identity = {.node = 1, .n = 1, .policy = 1, .node_name = bytes_text ("n")}});
+        store_destroy (&store);
     }
-    table.identity.used = CAPABILITIES_KNOWN + 1;
-    cr_assert (!identity_agrees (&table.identity, &settings, why) && strstr (why, "newer release"));
-    store_destroy (&store);
 }
 
 Test (metadata_store, an_empty_store_remembers_nothing)

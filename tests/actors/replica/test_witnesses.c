@@ -207,7 +207,6 @@ static void s_open_with_expiry (rig_t *rig)
 {
     rig_open (rig, DURABILITY_BATCH);
     message_t *snapshot = drive_snapshot (&rig->settings, 3);
-    snapshot->snapshot.identity.used = CAPABILITY_LIFETIMES | CAPABILITY_PACKED;
     drive_message (&rig->drive, 0, ROLE_GOSSIP, snapshot);
 }
 

@@ -18,7 +18,7 @@ test("the parts of a write", async () => {
   for (const [count, replies, sizes, status] of [
     [4096, [STORED], [4096], "ok"], [4098, [STORED, STORED], [4096, 2], "ok"], [5, [oversized, STORED, STORED], [5, 3, 2], "ok"],
     [2, [oversized, oversized], [2, 0], "too_large"], [5, [refusal("too_large")], [5], "too_large"],
-    [5, [refusal("unavailable", { reason: "older_member" })], [5], "unavailable"],
+    [5, [refusal("unavailable")], [5], "unavailable"],
   ]) {
     const done = await run((client) => client.addMembers("k", Array.from({ length: count }, (_, index) => `${index}`)), replies);
     assert.deepEqual([done.sent("changes").map((one) => one?.length ?? 0), done.status], [sizes, status]);

@@ -19,11 +19,6 @@ test("text and json", () => {
   }
 });
 
-test("a program may keep its own text and json in a reply", () => {
-  const answer = Object.assign(answerOf({}, found(["1"]), Number), { text: "own", json: 2 });
-  assert.deepEqual([{ ...answer }.text, { ...answer }.json], ["own", 2]);
-});
-
 test("a field's name is a string if it is UTF-8", () => {
   const odd = Buffer.from([0xff]);
   const fields = [{ name: bytes("é"), values: [bytes("v")] }, { name: odd, values: [], count: -5 }];

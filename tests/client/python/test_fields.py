@@ -37,7 +37,7 @@ class Fields(unittest.TestCase):
         for count, replies, sizes, status in (
                 (4096, [STORED], [4096], "ok"), (4098, 2 * [STORED], [4096, 2], "ok"), (5, [oversized, STORED, STORED], [5, 3, 2], "ok"),
                 (2, 2 * [oversized], [2, 0], "too_large"), (5, [refusal("too_large")], [5], "too_large"),
-                (5, [refusal("unavailable", reason="older_member")], [5], "unavailable")):
+                (5, [refusal("unavailable")], [5], "unavailable")):
             done = run(fields.write_set, PUT, map(str, range(count)), replies=replies)
             self.assertEqual(([len(one or ()) for one in done.sent("changes")], done.status), (sizes, status))
 

@@ -14,10 +14,6 @@ DELAYS = {"slow": 1.5, "sluggish": 0.2}  # seconds until such a step answers
 LATE_TICKET = 2.93  # seconds; that leaves a call of 3 s less than the 100 ms that an increment needs
 # These steps answer pings, and a probe (`ttl`) with this step. `silent` answers neither.
 PROBED = {"late ticket": "ok", "slow": "ok", "sluggish": "ok", "lost": "ok", "gather": "ok", "cut off": "silent", "alone": "unavailable"}
-# The refusals of a `write` by a node of 0.4.0, and by a later one beside it.
-OLDER = {"0.4.0": {"status": "bad_request", "message": "op: `write` is not an operation"},
-         "mixed": {"status": "unavailable", "message": "writes with several changes need support on all members",
-                   "reason": "older_member"}}
 
 
 def pack(fields):
@@ -84,11 +80,9 @@ class FakeNode:
             return [pack({**proper(request), **step})]
         if step in STATUSES:
             return [pack({"status": step, "id": request["id"], "message": "told to say so"})]
-        if step in OLDER:
-            return [pack({**OLDER[step], "id": request["id"]} if request["op"] == "write" else proper(request))]
         if step == "partial":
             return [pack({**proper(request), "stale": True})]
-        if step == "0.5.0":
+        if step == "refuses resends":
             refusal = {"status": "bad_request", "id": request["id"], "message": "again: `put` has no such field"}
             return [pack(refusal if "again" in request else proper(request))]
         if step == "empty":

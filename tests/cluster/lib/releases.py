@@ -15,10 +15,7 @@ def built(target):
 
 
 LAST = os.environ.get("CARTWHEEL_OLD") or built("last-release")
-OLDEST = built("release-0.9.0")  # the oldest release with which this version forms a cluster
-NO_OLDEST = "release 0.9.0 is not built: make release-0.9.0"
-REFUSED = built("release-0.8.0")  # the newest whose nodes it refuses; its clients and gateways are served
-NO_REFUSED = "release 0.8.0 is not built: make release-0.8.0"
+OLDEST = built("release-0.3.0")  # the oldest release whose folders this version opens
 
 
 def command_of(program):

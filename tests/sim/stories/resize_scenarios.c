@@ -89,7 +89,6 @@ void resize_scenarios_regions (scenario_t *self, plot_t plot)
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x726567696f6e73);
     self->plot = plot;
-    self->upgrades = plot != PLOT_BACKLOG && self->seed % 7 == 3;
     s_draw_plot (self, &rng);
     self->regions_count = rng_below (&rng, 4) ? 2 : 3;
     if (self->plot == PLOT_LOSS && self->regions_count == 3 && !self->folds)

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "simulator/checkers/backlogs.h"
-#include "simulator/checkers/old_peers.h"
 #include "any_order.h"
 #include "ballot_scenes.h"
 #include "simulator/burst.h"
@@ -409,26 +408,6 @@ static bool s_voters (scenario_t *plan)
     return (plan->regions_count == 3 && plot != PLOT_FAULTS) || plan->seed % 2 == 0;
 }
 
-static void s_play_old_peer (sim_t *sim)
-{
-    node_t *node = scene_owner (sim, 2);
-    faults_start (sim);
-    for (unsigned i = 0; i < 40 && !old_peers_is_old (node); i++) { /* Each start may be one. */
-        sim_node_kill (sim, node, FAULT_KILL);
-        scene_pass (sim, 1);
-    }
-    scene_reach (sim, old_peers_is_old (node), "a member runs the old release");
-    scene_pass (sim, 20);
-}
-
-/*  A member comes back with an old release. */
-static bool s_old_peer (scenario_t *plan)
-{
-    scene_plan (plan, 3, 3, s_play_old_peer);
-    plan->upgrades = true;
-    return true;
-}
-
 /* ---- the table ---- */
 
 /*  The kept seeds of `conditional`, `deltas` and `redis` depend on these weights. */
@@ -480,7 +459,6 @@ static const story_t s_stories[] = {
     {"congestion", 2, s_congestion},
     {"mix", 5, s_mix},
     {"redis", 1, s_redis},
-    {"old-peer", 0, s_old_peer},
     {"purge-absent", 0, purge_scenes_absent},
     {"purge-hint", 0, purge_scenes_hint},
     {"purge-late-hint", 0, purge_scenes_late_hint},

@@ -96,19 +96,19 @@ static void s_found_production (sim_t *sim)
     scene_pass (sim, 2);
 }
 
-/*  The first seed returns empty, with `timeout`, while its name is stale. Only seeds of
- *  0.9.0 need that name to recover in time. */
+/*  The first seed returns empty, with `timeout`, while its name is stale. Seeds that answer by that
+ *  name accept its connection and stay silent, so the name must recover in time. */
 static void s_replace_founder (sim_t *sim)
 {
     node_t *node = sim->nodes;
-    bool old = s_draw (sim, 2);
+    bool silent = s_draw (sim, 2);
     s_lose_disk (sim, node);
-    sim->nodes[1].answers_by_name = sim->nodes[2].answers_by_name = old;
+    sim->nodes[1].answers_by_name = sim->nodes[2].answers_by_name = silent;
     node->settings.bootstrap = BOOTSTRAP_TIMEOUT;
     node->stale = true;
     node->stale_target = s_draw (sim, 2) ? &sim->nodes[STAGING] : NULL;
     s_start_within (sim, 0, 5);
-    scene_pass (sim, 10 + s_draw (sim, old ? 60 : 150));
+    scene_pass (sim, 10 + s_draw (sim, silent ? 60 : 150));
     node->stale = sim->nodes[1].answers_by_name = sim->nodes[2].answers_by_name = false;
     s_await_production (sim);
     s_check_value (sim);

@@ -2,7 +2,7 @@
  *
  *  Three machines are *production*, and each other's seeds. A fourth is *staging*, and lists one of
  *  them as a seed. The seed draws the order and times of starts, where a stale name leads, whether
- *  seeds are aliases or answer as 0.9.0 does, and whether both clusters have one name. At last,
+ *  seeds are aliases or stay silent at first, and whether both clusters have one name. At last,
  *  production is restored as a third cluster, and its old machines boot.
  *
  *  All machines run on folders of their own (wrong_folders.h), because most checkers know only one

@@ -408,17 +408,6 @@ class Relayed(Case):
         self.relay(fallback, "import", self.path)
         self.assertEqual(list(self.holds(b"cart")), [b"milk", b"salt"])
 
-    def test_a_cluster_with_an_old_member_is_refused(self):
-        def old(request):
-            self.assertNotIn(request["op"], ("write", "restore", "put"))
-            return {"members": [{"name": "node7", "reachable": True, "version": "0.5.0"}]} if request["op"] == "status" else {}
-        self.begin()
-        self.ok("add", key=b"ends", ttl=3600)
-        binary, text = self.export("all"), self.path
-        self.run_on("export", "--csv", text)
-        for arguments in ["import", binary], ["import", "--csv", text], ["export", text + "2"]:
-            self.assertIn("node7 runs 0.5.0", self.relay(old, *arguments, status=REFUSED))
-
 
 class Costs(Case):
     def written(self):

@@ -225,8 +225,7 @@ static void s_poll (model_t *self, const owner_t *owner)
         page.keys.items[page.keys.count++].bytes = bytes_view (&owner->log_keys[i % LOG_COUNT], 1);
         page.digests.items[page.digests.count++].hash = owner->log_digests[i % LOG_COUNT];
     }
-    if (owner->name != 0) /* The first owner is of 0.6.0. */
-        page.unchanged = bytes_view (unchanged, page.keys.count);
+    page.unchanged = bytes_view (unchanged, page.keys.count);
     if (!owner->down)
         tracker_take_page (&self->tracker, name, &page, self->now_ms);
 }

@@ -9,8 +9,6 @@ import re
 import select
 import shutil
 
-import zmq
-
 import harness
 import homes
 import network
@@ -195,27 +193,6 @@ class Join(Machines):
         one.healthy(2)
         two.stop()
         two.start(until="only clients with a certificate")
-
-    def test_a_member_of_an_older_release(self):
-        one, = self.machines(1)
-        status = {"status": "ok", "node": "old", "cluster": "shop", "partitions": 8, "n": 3, "r": 2, "w": 2}
-        status["members"] = [{"name": "old", "reachable": True, "client": "tcp://10.77.0.254:7201"}]
-        old = zmq.Context.instance().socket(zmq.ROUTER)
-        self.addCleanup(old.close, 0)
-        old.bind("tcp://10.77.0.254:7201")
-
-        def answered(reply, words):
-            if old.poll(50):
-                *envelope, body = old.recv_multipart()
-                old.send_multipart([*envelope, harness.pack({**reply, "id": harness.unpack(body)["id"]})])
-            return words in one.log()
-        for version in "0.3.0", "0.5.0":
-            if version != "0.3.0":  # That release reports none.
-                status["members"][0]["version"] = version
-            one.kill()
-            one.launch(harness.program(), "--join", "10.77.0.254:7201")
-            words = "old runs %s, and releases before 0.9.0 form no cluster with this one: stop all nodes" % version
-            wait_for(lambda: answered(status, words), words, SECONDS)
 
     def test_refusals(self):
         one, = self.machines(1)

@@ -7,7 +7,7 @@
 #include "client/clock.h"
 #include "tools/common/print.h"
 
-#define REFUSED_MS 600000u /* A node of 0.6.0 refuses the question, and may be upgraded later. */
+#define REFUSED_MS 600000u /* A cluster without a secret has no users, but may get one later. */
 #define REQUEST_ROWS_COUNT 64u
 
 static cw_status_t s_ask (answer_t *answer, cw_client_t *client, const char *action, bytes_t rows)
@@ -39,12 +39,12 @@ static bool s_has_secret (cw_client_t *client)
     return secret;
 }
 
-static void s_tell_refusal (const char *subject, cw_status_t status)
+static void s_tell_refusal (const char *subject)
 {
-    command_say ("warning: the %s leaves out the users, because %s", subject,
-                 status == CW_FORBIDDEN
-                     ? "this token may not see them; use one made with --operator"
-                     : "a node runs 0.6.0; upgrade it");
+    command_say (
+        "warning: the %s leaves out the users, because this token may not see them; use one "
+        "made with --operator",
+        subject);
 }
 
 /* ---- the follower ---- */
@@ -63,8 +63,8 @@ void backup_users_save (backup_users_t *self, cw_client_t *client, const folder_
         return;
     cw_status_t status = s_export (&answer, client);
     if (s_is_refusal (status)) {
-        if (self->ask_ms == 0 && s_has_secret (client))
-            s_tell_refusal ("backup", status);
+        if (status == CW_FORBIDDEN && s_has_secret (client))
+            s_tell_refusal ("backup");
         self->ask_ms = status == CW_FORBIDDEN ? UINT64_MAX : clock_now_ms () + REFUSED_MS;
         return;
     }
@@ -196,8 +196,8 @@ command_exit_t backup_users_restore (const options_t *options, cw_client_t *clie
     cw_status_t status = options->certificate ? s_export (&answer, client) : CW_BAD_REQUEST;
     command_exit_t result = COMMAND_DONE;
     if (s_is_refusal (status)) {
-        if (options->certificate && s_has_secret (client))
-            s_tell_refusal ("import", status);
+        if (status == CW_FORBIDDEN && s_has_secret (client))
+            s_tell_refusal ("import");
         else if (filed.table.tokens > 0)
             command_say ("warning: the import leaves out the users, because this cluster has no "
                          "secret");

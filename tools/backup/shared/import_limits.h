@@ -10,7 +10,7 @@ typedef struct {
     cluster_time_t time;
 } import_limits_t;
 
-/*  Reports a failure on standard error. A running member before 0.9.0 is a failure. */
+/*  Reports a failure on standard error. */
 command_exit_t import_limits_ask (import_limits_t *self, cw_client_t *client);
 /*  Returns the rules for an import under these limits, at the cluster's current time. */
 import_rules_t import_limits_rules (const import_limits_t *self);

@@ -6,8 +6,8 @@
 #include "messages/memory.h"
 
 #define CHANGE_BYTES 48u /* at most, beside its value and its field */
-/*  A batch needs no CAPABILITY_LARGE_KEYS, and leaves room for one delete by the caller. */
-#define CHANGES_COUNT (LIMIT_OLDER_CHANGES_COUNT - 1)
+/*  A batch has at most 4,096 changes, including one delete by the caller. */
+#define CHANGES_COUNT 4095u
 
 /*  The entries of the field that begins at `first`. */
 static entries_t s_field (const entries_t *entries, size_t first)

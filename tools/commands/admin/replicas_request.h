@@ -16,8 +16,8 @@ const char *replicas_request_read (request_t *self, const options_t *options, si
 const char *replicas_request_check (const options_t *options, size_t first);
 
 /*  Returns CW_OK if the request may be sent: as the op `replicas` if `acts`, else as `plan`.
- *  Otherwise cw_error says that the node is too old, or that a region is unreachable. Such a region
- *  may have accepted a conflicting change, so it can only be emptied. */
+ *  Otherwise cw_error says why, for example that a region is unreachable. Such a region may
+ *  have accepted a conflicting change, so it can only be emptied. */
 cw_status_t replicas_request_admit (cw_client_t *client, const request_t *self, bool acts);
 
 /*  Whether the node of that status aims at what the request asks for. */

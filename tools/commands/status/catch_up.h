@@ -6,7 +6,7 @@
  *  hints. All releases report that number, so the rule holds during an upgrade too.
  *
  *  A node that returns with an empty folder answers gossip before the others know that it rebuilds.
- *  So each member must also call itself ready. The `stats` of 0.11.0 do not say that.
+ *  So each member must also call itself ready.
  *
  *  Also, only a node itself knows that shards of its node/shards have not joined yet.
  */

@@ -11,7 +11,7 @@
 
 /*  `view` is a reply to `status`, and `replies` maps names to further ones. Either may be NULL.
  *  Returns a new array with the latest report of each follower, sorted by name and folder. Each
- *  also has `stopped`. Returns NULL if the release of each node is too old to tell. */
+ *  also has `stopped`. Returns NULL if no reply has such a list. */
 json_t *follower_note_merge (const json_t *view, const json_t *replies);
 
 typedef struct {

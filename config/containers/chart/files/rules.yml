@@ -256,7 +256,7 @@ groups:
         expr: |
           sum by (job, instance, node) (rate(cartwheel_errors_total{status=~"unavailable|timeout|unknown|overloaded|read_only|internal"}[2m]))
             > 0.01 * sum by (job, instance, node) (rate(cartwheel_gets_total[2m]) + rate(cartwheel_puts_total[2m]) + rate(cartwheel_deletes_total[2m])
-              + (rate(cartwheel_adds_total[2m]) or 0 * rate(cartwheel_puts_total[2m]))) # nodes of 0.3.0 have no adds
+              + rate(cartwheel_adds_total[2m]))
         for: 5m
         labels: {severity: critical}
         annotations:

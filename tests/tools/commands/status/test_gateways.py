@@ -3,8 +3,6 @@
 import json
 import types
 
-import zmq
-
 import harness
 from cluster import ClusterCase, ask
 from commands import Ran, environment
@@ -66,19 +64,6 @@ class Gateways(ClusterCase):
         self.assertEqual(status.keys() & {"more_gateways", "gateways_limit_warning"}, set())
         self.assertEqual(len(ask(cluster[1], SECONDS, op="status")["gateways"]), 64, "0.12.0 refuses a longer list")
         wait_for(lambda: "warning: the node %s has reached its limit of 512 gateways" % cluster[1].name in status_after(513), "the warning", SECONDS)
-
-    def test_a_node_that_lists_none_gets_no_report(self):
-        [endpoint] = harness.free_endpoints(1)
-        node = zmq.Context.instance().socket(zmq.ROUTER)
-        self.addCleanup(node.close, 0)
-        node.bind(endpoint)
-        with Gateway(endpoint, arguments=["--no-discovery"]):
-            for _ in range(2):
-                self.assertTrue(node.poll(SECONDS * 1000))
-                *envelope, body = node.recv_multipart()
-                request = harness.unpack(body)
-                self.assertEqual((request["op"], "gateway" in request), ("ping", False))
-                node.send_multipart([*envelope, harness.pack({"id": request["id"], "status": "ok", "version": "0.7.0", "protocol": 1})])
 
     def test_a_secure_node_needs_credentials_and_a_report_is_no_use_of_them(self):
         cluster = self.enterContext(Secure(1, n=1, r=1, w=1))

@@ -125,8 +125,6 @@ Test (health, overdue_purges_add_words_and_change_no_state)
          "or remove it if it will never return",
          "node2 is down. ...", .members[1] = DOWN,
          OVERDUE ("down", .purge_member = TEXT ("node2"), .expiry_waits = TEXT ("node2"))},
-        {HEALTH_FINE, "healthy: ...because node3 runs an older release...", CALM,
-         OVERDUE ("release", .purge_member = TEXT ("node3"))},
         {HEALTH_FINE, "healthy: ...on node1, because its checkpoints are too slow: ...", CALM,
          OVERDUE ("checkpoints")},
         {HEALTH_FINE, "healthy: ...because the clock of node3 is behind", CALM,
@@ -247,27 +245,12 @@ Test (health, a_second_cluster_is_degraded)
     s_check (&second);
 }
 
-Test (health, the_advice_of_0_10_to_merge_is_not_passed_on)
+Test (health, a_node_that_waits_says_why)
 {
-    static const health_case_t second = {
-        HEALTH_DEGRADED, "...find your case in members.md#two-clusters-of-one-name",
-        "Two clusters have this name. ...", .status.second_cluster = TEXT ("run join --merge"),
-        .members = {{.state = TEXT ("up"), .reachable = true, .version = TEXT ("0.10.0")}}};
-    s_check (&second);
-}
-
-Test (health, an_old_release_is_named_with_the_way_to_upgrade)
-{
-    static const health_case_t cases[] = {
-        {HEALTH_DEGRADED, "degraded: ...not node2; node2 runs 0.8.0, ...to 0.10.0 first...",
-         "node2 is down. ...", .members[1] = {.state = TEXT ("up"), .version = TEXT ("0.8.0")}},
-        {HEALTH_FINE, "healthy: cluster three, 3 of 3 nodes reachable", CALM,
-         .members[1] = UP (.version = TEXT ("0.9.0"))},
-        {HEALTH_NOT_READY, "not ready: node1 waits, because a seed is silent", "...",
-         .status.obstacle = TEXT ("a seed is silent"), .unready = true},
-    };
-    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++)
-        s_check (&cases[i]);
+    static const health_case_t waits = {
+        HEALTH_NOT_READY, "not ready: node1 waits, because a seed is silent", "...",
+        .status.obstacle = TEXT ("a seed is silent"), .unready = true};
+    s_check (&waits);
 }
 
 Test (health, a_slow_node_is_named_once_and_keeps_the_verdict)

@@ -364,9 +364,9 @@ class Http(ClusterCase):
                 self.assertEqual(told.ask("POST", "/keys/k?timeout=100")[0], code, status)
                 told.json("PUT", "/ttl/k?ttl=1", code=code)
                 told.json("DELETE", "/ttl/k", code=code)
-            node.script = [{"status": "unavailable", "message": "any words", "reason": "older_member"}]
+            node.script = [{"status": "unavailable", "message": "any words", "reason": "ask_another"}]
             for method, path, body in ("GET", "/keys/k", None), ("GET", "/ping", None), ("PATCH", "/keys/k", [{"op": "delete"}]):
-                self.assertEqual(told.json(method, path, body, 503)["reason"], "older_member", (method, path))
+                self.assertEqual(told.json(method, path, body, 503)["reason"], "ask_another", (method, path))
             node.script = ["silent"]
             self.assertEqual(told.ask("GET", "/keys/k?timeout=100")[0], 504)
             found = told.ask("PUT", "/keys/k?timeout=100", "v", If_Match=tag)

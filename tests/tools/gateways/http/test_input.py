@@ -208,7 +208,6 @@ class Resends(GatewayCase):
         self.ok("expire", key=b"ended", ttl_ms=1)
         harness.wait_for(lambda: self.http.ask("GET", "/keys/ended?field=f")[0] == 404, "the end")
         self.ok("put", key=b"ended", field=b"f", value=b"second")
-        self.assertIn("ended", self.ok("get", key=b"ended", whole=True))
         self.resend(204, "PUT", "/keys/ended?field=f", "first")
         self.assertIn(b"second", self.values(b"ended", field=b"f"))
 
@@ -404,9 +403,9 @@ class Chains(GatewayCase):
         harness.wait_for(lambda: self.http.ask("GET", "/keys/ended?fields=1")[0] == 404, "the end")
         self.ok("put", key=b"ended", field=b"later", value=b"")
         tag = self.fill("ended", self.put, tag, "1")
-        self.assertIn(b"unseen", self.ok("get", key=b"ended", whole=True)["ended"])
+        self.assertIn(b"unseen", self.ok("get", key=b"ended", whole=True)["object"])
         self.expect(204, "DELETE", "/keys/ended?field=theirs", If_Match=tag)
-        self.assertIn(b"unseen", self.ok("get", key=b"ended", whole=True)["ended"])
+        self.assertIn(b"unseen", self.ok("get", key=b"ended", whole=True)["object"])
 
     def test_among_many_unseen_values(self):
         unseen = {"%d" % number: ["unseen"] for number in range(250)}

@@ -105,7 +105,7 @@ tests:
             exp_annotations:
               summary: "node2 says that one more failure ends reads or writes: a node is down, being rebuilt, or its disk is full"
 
-  # Adds are requests. One in 15,000 fails at node1, and one in 20 at node2. node3 runs 0.3.0, which has no adds.
+  # Adds are requests. One in 15,000 fails at node1, and one in 20 at node2. node3 serves only gets.
   - interval: 1m
     input_series:
       - {series: 'cartwheel_gets_total{node="node1"}', values: 0+0x30}
@@ -121,6 +121,7 @@ tests:
       - {series: 'cartwheel_gets_total{node="node3"}', values: 0+100x30}
       - {series: 'cartwheel_puts_total{node="node3"}', values: 0+0x30}
       - {series: 'cartwheel_deletes_total{node="node3"}', values: 0+0x30}
+      - {series: 'cartwheel_adds_total{node="node3"}', values: 0+0x30}
       - {series: 'cartwheel_errors_total{node="node3", status="timeout"}', values: 0+5x30}
     alert_rule_test:
       - eval_time: 20m

@@ -20,7 +20,7 @@ function fill (id, lines)
 /** @param {NodeStatus[]} nodes @returns {Line} */
 function unknown (nodes)
 {
-    return ['', 'unknown', nodes.length ? 'This needs nodes of 0.7.0.' : 'No node answers.'];
+    return ['', 'unknown', nodes.length ? 'The nodes do not report this yet.' : 'No node answers.'];
 }
 
 /** @param {NodeStatus[]} nodes that answer @returns {Line} */
