@@ -40,7 +40,7 @@ import large_rig
 import large_table
 import pump
 from cartwheel import CartwheelError, Client
-from large_rig import Cgroup, Rig
+from large_rig import Cgroup, Host, Rig
 from large_table import DEPTHS, JOINS, Figures
 from scale import free_endpoints
 
@@ -110,7 +110,7 @@ def medians(name: str, one_round: Callable[[], Figures]) -> Figures:
 class Node:
     """With n = 2 and r = w = 1, so that it serves alone, and a second node copies all its keys."""
 
-    def __init__(self, rig: Rig, program: Path, name: str, seed: str = "") -> None:
+    def __init__(self, rig: Host, program: Path, name: str, seed: str = "") -> None:
         self.rig, self.program, self.name = rig, program, name
         self.client_endpoint, peer, self.gossip = free_endpoints(3)
         self.data, self.config, self.log = rig.disk / name, rig.folder / f"{name}.cfg", rig.folder / f"{name}.log"
@@ -145,11 +145,6 @@ class Node:
         """Whether it is ready, and knows of so many keys. Until then it is no source of repair."""
         status = self.ask("status")
         return bool(status.get("ready") and status["keys"] >= keys)
-
-    def is_calm(self) -> bool:
-        before, pages = pump.cpu_seconds(self), self.rig.pages_read()
-        time.sleep(0.5)
-        return pump.cpu_seconds(self) - before < 0.05 and self.rig.pages_read() == pages
 
     def megabytes(self) -> float:
         words = Path(f"/proc/{self.process.pid}/status").read_text().split()
@@ -233,7 +228,12 @@ class Bench:
         self.rig.latency(0)
         require(lambda: self.node.has(self.stored), "the node to know its keys")
         if calm:
-            seconds_until(self.node.is_calm, 6 * WAIT_SECONDS)
+            seconds_until(self.is_calm, 6 * WAIT_SECONDS)
+
+    def is_calm(self) -> bool:
+        before, pages = pump.cpu_seconds(self.node), self.rig.pages_read()
+        time.sleep(0.5)
+        return pump.cpu_seconds(self.node) - before < 0.05 and self.rig.pages_read() == pages
 
     def warm_up(self) -> None:
         """Fills the node's memory with what random gets leave there, and turns the latency on."""

@@ -85,16 +85,42 @@ class Cgroup:
                 (self.folder / file).write_text(str(number))
 
 
-class Disk:
+class Host:
+    """A temporary `folder` with the folder `disk` for nodes, and the processes that work there."""
+
+    def __init__(self, stack: contextlib.ExitStack) -> None:
+        self.stack = stack
+        self.folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="cartwheel-large-")))
+        self.disk = self.folder / "disk"
+        self.disk.mkdir()
+
+    def spawn(self, *words: object, limit: Optional[Cgroup] = None, **more: Any) -> "subprocess.Popen[Any]":
+        """In a session of its own, so that Ctrl-C does not end it out of order."""
+        def prepare() -> None:
+            LIBC.prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
+            if limit is not None:
+                (limit.folder / "cgroup.procs").write_text("0")
+        process = subprocess.Popen([str(word) for word in words], preexec_fn=prepare, start_new_session=True, **more)
+        self.stack.callback(end, process)
+        return process
+
+    def evict(self) -> None:
+        """Drops the disk's files from the page cache."""
+        for path in self.disk.rglob("*"):
+            with contextlib.suppress(FileNotFoundError, IsADirectoryError), path.open("rb") as file:
+                os.fdatasync(file)
+                os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+
+
+class Disk(Host):
     """`disk` is the folder of the slow disk. `folder` is an ordinary one. A `volatile` disk can lose its power.
     A `packed` one has the journal and the inodes before all data."""
 
     def __init__(self, stack: contextlib.ExitStack, disk_bytes: int, volatile: bool = False, sector_bytes: int = PAGE_BYTES,
                  packed: bool = False) -> None:
-        self.stack, self.sector_bytes = stack, sector_bytes
-        self.folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="cartwheel-large-")))
-        self.disk, image = self.folder / "disk", self.folder / "image"
-        self.disk.mkdir()
+        super().__init__(stack)
+        self.sector_bytes = sector_bytes
+        image = self.folder / "image"
         image.touch()
         run("mount", "--make-rprivate", "/")  # `lacks_for_disks` has entered the namespace
         self.server = self.spawn(BUILD / "tests/bench/slow_disk", image, disk_bytes >> 20,
@@ -129,16 +155,6 @@ class Disk:
         self.command("on")
         self.mount()
 
-    def spawn(self, *words: object, limit: Optional[Cgroup] = None, **more: Any) -> "subprocess.Popen[Any]":
-        """In a session of its own, so that Ctrl-C does not end it out of order."""
-        def prepare() -> None:
-            LIBC.prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
-            if limit is not None:
-                (limit.folder / "cgroup.procs").write_text("0")
-        process = subprocess.Popen([str(word) for word in words], preexec_fn=prepare, start_new_session=True, **more)
-        self.stack.callback(end, process)
-        return process
-
     def latency(self, microseconds: int) -> None:
         self.latency_us = microseconds
         self.writes()
@@ -160,13 +176,6 @@ class Disk:
     def pages_read(self) -> float:
         """From the disk so far."""
         return int((self.device / "stat").read_text().split()[2]) * 512 / PAGE_BYTES
-
-    def evict(self) -> None:
-        """Drops the disk's files from the page cache."""
-        for path in self.disk.rglob("*"):
-            with contextlib.suppress(FileNotFoundError, IsADirectoryError), path.open("rb") as file:
-                os.fdatasync(file)
-                os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
 
 
 class Rig(Disk):
