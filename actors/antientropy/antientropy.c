@@ -502,7 +502,8 @@ static void s_progress (antientropy_t *self, const event_t *event, effects_t *ef
     message_t *message = message_new (MESSAGE_repair_progress);
     message->repair_progress.exchanges = self->exchanges;
     message->repair_progress.repairs = self->repairs;
-    message->repair_progress.purges_busy = purge_pace_is_busy (&self->purges.pace, event->now_us);
+    message->repair_progress.purges_busy =
+        key_pace_is_busy (&self->purges.pace.keys, event->now_us);
     schedule_report (&self->schedule, &message->repair_progress);
     cleanup_report (&self->cleanup, &message->repair_progress);
     rebuild_report (&self->rebuild, &message->repair_progress.slots);

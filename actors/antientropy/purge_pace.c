@@ -1,41 +1,10 @@
 /*  purge_pace.c - see purge_pace.h. */
 #include "purge_pace.h"
 
-#define BASE_KEYS 96u  /* a second on an owner's disk, ... */
-#define SLICE_KEYS 64u /* ... and so many more for each slice */
-#define FLOOR_PERCENT 150u
 #define DEMAND_MS 8000u            /* The demand is a moving average over this time. */
 #define DEMAND_GAP_MS 30000u       /* Searches were stopped, and the writes since are not recent. */
 #define DEMAND_KEYS_MAX 100000000u /* between two replies; more could overflow */
-#define WHOLE_SHARE 1024u
-#define KEY_TOKENS INT64_C (1000000) /* So a rate in keys a second is one in tokens a us. */
-#define FILL_US_MAX 60000000u        /* Any bucket is full after this time. */
-#define BUSY_US 3000000u             /* longer than the time between two reports */
-
-/*  The bucket holds the keys of a second, and at least one batch. */
-static int64_t s_capacity (const purge_pace_t *self)
-{
-    return (int64_t) (self->rate > LIMIT_PURGE_COUNT ? self->rate : LIMIT_PURGE_COUNT) * KEY_TOKENS;
-}
-
-static void s_add (purge_pace_t *self, int64_t tokens)
-{
-    int64_t capacity = s_capacity (self);
-    self->tokens += tokens;
-    if (self->tokens > capacity)
-        self->tokens = capacity;
-    if (self->tokens < -capacity) /* Purges at full speed leave no long debt. */
-        self->tokens = -capacity;
-}
-
-static void s_fill (purge_pace_t *self, uint64_t now_us)
-{
-    uint64_t passed_us = now_us - self->filled_us;
-    if (self->tokens < 0)
-        self->busy_us = now_us + BUSY_US;
-    s_add (self, (int64_t) (self->rate * (passed_us < FILL_US_MAX ? passed_us : FILL_US_MAX)));
-    self->filled_us = now_us;
-}
+#define DEMAND_SCALE 1000000u      /* The average counts millionths of a key. */
 
 void purge_pace_follow (purge_pace_t *self, const ring_t *ring)
 {
@@ -45,8 +14,8 @@ void purge_pace_follow (purge_pace_t *self, const ring_t *ring)
         first += ring_first (ring, partition) == ring_self (ring);
     }
     /* Only the first owner purges tombstones with a grace. Each owner helps with expired keys. */
-    uint32_t leads = owned > 0 ? first * WHOLE_SHARE / owned : 0;
-    uint32_t helps = WHOLE_SHARE / ring_identity (ring)->n;
+    uint32_t leads = owned > 0 ? first * KEY_PACE_WHOLE_SHARE / owned : 0;
+    uint32_t helps = KEY_PACE_WHOLE_SHARE / ring_identity (ring)->n;
     self->share = leads > helps ? leads : helps;
 }
 
@@ -63,17 +32,10 @@ static bool s_lacks_space (const purge_pace_t *self, const ring_t *ring)
 
 static void s_set_rate (purge_pace_t *self, const ring_t *ring, uint64_t now_us)
 {
-    bool first = self->rate == 0;
-    s_fill (self, now_us);
-    if (first)
+    if (self->keys.rate == 0)
         purge_pace_follow (self, ring);
-    self->limited = self->slices > 0 && !s_lacks_space (self, ring);
-    /* Without a limit, the bucket only tells whether purges need more than the first slice. */
-    uint64_t slices = self->limited ? self->slices : 1;
-    uint64_t least = self->demand / KEY_TOKENS * FLOOR_PERCENT / 100;
-    self->rate = (least + BASE_KEYS + slices * SLICE_KEYS) * self->share / WHOLE_SHARE + 1;
-    if (first)
-        self->tokens = s_capacity (self);
+    uint32_t slices = self->slices > 0 && !s_lacks_space (self, ring) ? self->slices : 0;
+    key_pace_set (&self->keys, slices, self->demand / DEMAND_SCALE, self->share, now_us);
 }
 
 void purge_pace_allow (purge_pace_t *self, const allowance_t *allowance, const ring_t *ring,
@@ -95,7 +57,8 @@ static void s_note_demand (purge_pace_t *self, uint64_t needed, uint64_t now_us)
     if (self->needed == 0 || passed_ms > DEMAND_GAP_MS)
         self->demand = 0;
     else
-        self->demand = (self->demand * (span_ms - passed_ms) + keys * KEY_TOKENS * 1000) / span_ms;
+        self->demand =
+            (self->demand * (span_ms - passed_ms) + keys * DEMAND_SCALE * 1000) / span_ms;
     self->needed = needed;
     self->needed_us = now_us;
 }
@@ -106,35 +69,4 @@ void purge_pace_hear (purge_pace_t *self, const list_tombstones_reply_t *reply, 
     self->disk_low_here = reply->disk_low;
     s_note_demand (self, reply->needed, now_us);
     s_set_rate (self, ring, now_us);
-}
-
-uint32_t purge_pace_keys (purge_pace_t *self, uint64_t now_us)
-{
-    s_fill (self, now_us);
-    if (!self->limited)
-        return UINT32_MAX;
-    return self->tokens < 0 ? 0 : (uint32_t) (self->tokens / KEY_TOKENS) + 1;
-}
-
-void purge_pace_charge (purge_pace_t *self, size_t keys, uint64_t now_us)
-{
-    s_fill (self, now_us);
-    s_add (self, -(int64_t) keys * KEY_TOKENS);
-}
-
-void purge_pace_refund (purge_pace_t *self, size_t keys)
-{
-    s_add (self, (int64_t) keys * KEY_TOKENS);
-}
-
-bool purge_pace_is_busy (const purge_pace_t *self, uint64_t now_us)
-{
-    return now_us < self->busy_us;
-}
-
-uint64_t purge_pace_ready_us (const purge_pace_t *self)
-{
-    if (!self->limited || self->tokens >= 0)
-        return 0;
-    return self->filled_us + ((uint64_t) -self->tokens + self->rate - 1) / self->rate;
 }
