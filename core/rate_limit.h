@@ -11,7 +11,8 @@
  *
  *  Transfers and hints restore redundancy, so they have a floor: the slices that `repair/rate`
  *  needs. The floor only shortens pauses. Each state still waits for room among those on their way,
- *  so a slower link or disk sets the pace. Routine comparisons have no floor.
+ *  so a slower link or disk sets the pace. Routine comparisons have no floor. Hints are also
+ *  paced by their number (key_pace.h).
  */
 #ifndef CARTWHEEL_RATE_LIMIT_H
 #define CARTWHEEL_RATE_LIMIT_H

@@ -15,7 +15,9 @@
     F (U8, withheld, 0, UINT8_MAX) /* slices that the clients of this node need */ \
     F (U64, rate, 0, LIMIT_RATE_BYTES) /* a second: the floor for transfers and hints */ \
     F (U64, unsent, 0, UINT64_MAX) /* writes that a remote slot may miss (reports/lag.h) */   \
-    F (BOOL, backlog, 0, 1) /* this node has REFUSES_COMPARISONS */
+    F (BOOL, backlog, 0, 1) /* this node has REFUSES_COMPARISONS */ \
+    F (U32, hint_slices, 0, LIMIT_SLICES_COUNT) /* for the pace of hints; 0: no limit */ \
+    F (U64, writes, 0, UINT64_MAX) /* of clients, at the replica here in the last second */
 
 /* Coordinator -> replica here: apply this mint to its `found` alone. A mint_reply has the result,
  * which the coordinator proposes. Nothing is stored, unless `accept_until_us` is set. */
@@ -100,7 +102,8 @@
     F (U64, purge_overdue, 0, UINT64_MAX)                                                       \
     F (U8, purge_cause, 0, UINT8_MAX)     /* purge_cause_t */                                   \
     F (U64, purge_member, 0, UINT64_MAX)  /* that the cause names; 0: none */                   \
-    F (U64, disk_lasts, 0, UINT64_MAX)    /* s until the disk is full; 0: unknown, or far away */
+    F (U64, disk_lasts, 0, UINT64_MAX)    /* s until the disk is full; 0: unknown, or far away */ \
+    F (U64, writes, 0, UINT64_MAX)        /* those of `served` that store a state */
 
 #define FIELDS_load_rows(F, L, R) /* gossip -> replica here: asks for the stored rows */ \
     F (U64, request, 0, UINT64_MAX)

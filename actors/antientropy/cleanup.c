@@ -24,12 +24,6 @@ void cleanup_clear (cleanup_t *self)
     *self = (cleanup_t){0};
 }
 
-static bool s_leaves (const ring_t *ring)
-{
-    const member_t *own = ring_member (ring, ring_self (ring));
-    return own != NULL && own->state == MEMBER_LEAVING;
-}
-
 /*  Returns true if this node owns a slot of the partition, or is taking one. */
 static bool s_is_ours (const ring_t *ring, uint32_t partition)
 {
@@ -103,7 +97,7 @@ void cleanup_allow (cleanup_t *self, const allowance_t *allowance, const ring_t 
 {
     /* A leave waits for the deletes. So does the lag of regions, because the next partitions are
      * compared only after them. */
-    self->yields = !disk_low && !s_leaves (ring) && !ring_has_regions (ring) &&
+    self->yields = !disk_low && !ring_leaves (ring) && !ring_has_regions (ring) &&
                    self->last_discard_us - self->first_discard_us < YIELD_US;
     rate_limit_set (&self->yield_limit,
                     rate_limit_floor (allowance->slices, allowance->rate / YIELD_DIVISOR));
@@ -289,7 +283,7 @@ void cleanup_ended (cleanup_t *self, const pair_t *pair, bool done)
 static void s_pause (cleanup_t *self, const repair_env_t *env)
 {
     self->due_us = env->now_us + self->pause_us;
-    if (self->pause_us < LOOK_US || s_leaves (env->ring))
+    if (self->pause_us < LOOK_US || ring_leaves (env->ring))
         self->pause_us = LOOK_US;
     else if (self->pause_us < LOOK_MAX_US)
         self->pause_us *= 2;
@@ -335,7 +329,7 @@ void cleanup_follow (cleanup_t *self, const ring_t *ring, uint64_t now_us)
 {
     if (ring_has_regions (ring) || self->left_us != NULL)
         s_note_left (self, ring, now_us);
-    self->pause_us = s_leaves (ring) ? SOON_US : LOOK_US;
+    self->pause_us = ring_leaves (ring) ? SOON_US : LOOK_US;
     if (self->scan_request == 0 && self->due_us > now_us + self->pause_us)
         self->due_us = now_us + self->pause_us;
 }

@@ -85,6 +85,16 @@ static bool s_has_foreground (const coordinator_t *self, uint64_t now_us)
            self->store_stats.served != self->last_stats.served;
 }
 
+/*  The quorum hides a returning node's busy disk from most coordinators. So hints get the fewest
+ *  slices of any node that is under load. They have no limit if no such node has noticed any
+ *  background work up to the last slice, or if this node needs their space. */
+static uint32_t s_hint_slices (const coordinator_t *self, bool loaded)
+{
+    uint32_t slices = throttle_fewest (&self->throttle, loaded);
+    bool urgent = self->store_stats.hints_full || self->store_stats.disk_low;
+    return slices >= LIMIT_SLICES_COUNT - 1 || urgent ? 0 : slices;
+}
+
 /*  Starts the next second. Asks the replica for new store_stats, unless the node `rests`. */
 static void s_next_second (coordinator_t *self, bool rests, effects_t *effects)
 {
@@ -109,6 +119,9 @@ void background_tick (coordinator_t *self, uint64_t now_us, effects_t *effects)
         throttle_arrived (&self->throttle);
     self->allowance.slices = throttle_tick (&self->throttle, idle);
     self->allowance.withheld = loaded ? throttle_withheld (&self->throttle, idle) : 0;
+    self->allowance.hint_slices = s_hint_slices (self, loaded);
+    if (self->has_new_stats)
+        self->allowance.writes = self->store_stats.writes - self->last_stats.writes;
     /* Anti-entropy would find the keys of the hints, and send them a second time. */
     self->delivers_backlog =
         self->allowance.slices < LIMIT_SLICES_COUNT &&

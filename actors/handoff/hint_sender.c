@@ -6,6 +6,7 @@
 
 #include "messages/memory.h"
 #include "core/in_flight.h"
+#include "core/key_pace.h"
 
 #define OUTSTANDING_COUNT 64u   /* states in flight to this region; see also rate_limit.h */
 #define PAGE_US 10000000u       /* An older page is fetched again, with newer stamps. */
@@ -22,6 +23,7 @@
 #define LOST_KIB_US 16000u      /* ... plus this time for each KiB in flight, ... */
 #define LOST_MAX_US 20000000u   /* ... up to this limit, within which its stamp is valid. */
 #define RETRY_KIB_US 64000u     /* for each KiB, if a near node has failed in the last walk */
+#define GROUP_US 20000u         /* The paced hints of this time go together, to share flushes. */
 #define BACKLOG_US 500000u      /* A walk that takes longer has a backlog. */
 
 /*  The hint that an entry of `in_flight` carries. */
@@ -72,6 +74,7 @@ struct hint_sender {
     receivers_t receivers;
 
     in_flight_t in_flight;
+    key_pace_t pace;
     size_t window;     /* bytes */
     sent_hint_t *sent; /* indexed by the `owner` of an entry; NULL until the first is sent */
     message_t *drops;  /* collects delivered hints; NULL: none yet */
@@ -299,6 +302,7 @@ static void s_send (hint_sender_t *self, hint_t *hint, uint64_t now_us, effects_
     sent->id.key = bytes_take (&hint->id.key);
     hint->id.key = hint->state = bytes_view (NULL, 0);
     state.patience_us = s_patience_us (self, sent, limit->bytes + state.state.size);
+    key_pace_charge (&self->pace, 1, now_us);
     /* The hint is deleted afterwards, which logs its bytes again. */
     rate_limit_spend (limit, state.state.size + RATE_LIMIT_DELETE_BYTES, now_us);
     message_t *message =
@@ -314,10 +318,10 @@ static size_t s_window_used (const hint_sender_t *self)
     return limit->bytes + limit->states * RATE_LIMIT_STATE_BYTES;
 }
 
-static bool s_has_room (const hint_sender_t *self, size_t bytes, uint64_t now_us)
+static bool s_has_room (hint_sender_t *self, size_t bytes, uint64_t now_us)
 {
     return rate_limit_has_room (&self->in_flight.rate_limit, bytes, now_us) &&
-           s_window_used (self) < self->window;
+           s_window_used (self) < self->window && key_pace_keys (&self->pace, now_us) > 0;
 }
 
 /*  Sends as much of the page as there is room for. At its end, fetches the next page. */
@@ -482,10 +486,36 @@ static void s_replicated (hint_sender_t *self, const event_t *event, effects_t *
         hint_sender_flush (self, effects);
 }
 
+/*  Each near member that does not get hints may hold some. So a sender's share of one disk's rate is
+ *  the number of receivers, divided by that of the other members. */
+static uint32_t s_share (const hint_sender_t *self)
+{
+    size_t count, near = 0, receivers = self->receivers.count > 0 ? self->receivers.count : 1;
+    const member_t *members = ring_members (self->ring, &count);
+    for (size_t i = 0; i < count; i++)
+        near +=
+            members[i].state <= MEMBER_LEAVING && !ring_is_distant (self->ring, members[i].node);
+    return (uint32_t) (KEY_PACE_WHOLE_SHARE * receivers /
+                       (near > receivers ? near - receivers : 1));
+}
+
+/*  A remote region's hints are its usual way to get writes, so only their link limits them. A leave
+ *  waits for the hints. An operator lifts the limit with a rate that needs all slices. */
+static void s_set_pace (hint_sender_t *self, const allowance_t *allowance, uint64_t now_us)
+{
+    if (self->destination > 0 || self->ring == NULL)
+        return;
+    bool hurries =
+        ring_leaves (self->ring) || rate_limit_floor (1, allowance->rate) == LIMIT_SLICES_COUNT;
+    key_pace_set (&self->pace, hurries ? 0 : allowance->hint_slices, allowance->writes,
+                  s_share (self), now_us);
+}
+
 /*  Takes the limits of background work. A pause ends the walk, because a waiting page would grow
  *  too old for its stamp. */
-static void s_allowance (hint_sender_t *self, const allowance_t *allowance)
+static void s_allowance (hint_sender_t *self, const allowance_t *allowance, uint64_t now_us)
 {
+    s_set_pace (self, allowance, now_us);
     /* A hint is charged twice: for its delivery and for its deletion. */
     rate_limit_set (&self->in_flight.rate_limit,
                     rate_limit_floor (allowance->slices, 2 * allowance->rate));
@@ -504,7 +534,7 @@ void hint_sender_take (hint_sender_t *self, const ring_t *ring, const event_t *e
 {
     self->ring = ring;
     if (event->message->type == MESSAGE_allowance)
-        s_allowance (self, &event->message->allowance);
+        s_allowance (self, &event->message->allowance, event->now_us);
     else if (event->message->type == MESSAGE_hint_page_reply)
         s_page_reply (self, event, effects);
     else if (event->message->type == MESSAGE_replicate_reply)
@@ -546,4 +576,6 @@ void hint_sender_advance (hint_sender_t *self, const ring_t *ring, const event_t
         effects_wake (effects, self->walk_us);
     if (self->phase == WALK_SEND)
         effects_wake (effects, rate_limit_wake_us (&self->in_flight.rate_limit, now_us));
+    if (self->phase == WALK_SEND && key_pace_keys (&self->pace, now_us) == 0)
+        effects_wake (effects, key_pace_ready_us (&self->pace) + GROUP_US);
 }

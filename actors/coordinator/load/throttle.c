@@ -129,6 +129,11 @@ static uint32_t s_follow (const throttle_t *self)
     return self->slices < max ? self->slices : max;
 }
 
+uint32_t throttle_fewest (const throttle_t *self, bool loaded)
+{
+    return loaded || self->withheld_elsewhere > 0 ? s_follow (self) : LIMIT_SLICES_COUNT;
+}
+
 uint8_t throttle_withheld (const throttle_t *self, bool idle)
 {
     bool measured = !idle && self->slices < LIMIT_SLICES_COUNT;

@@ -11,7 +11,8 @@
  *
  *  A node without client requests cannot measure that. It adds a slice every 8 s, up to what the
  *  other nodes allow (backpressure.h). While no client waits anywhere, background work may take
- *  all slices. It always has one. Transfers and hints have a higher floor (core/rate_limit.h).
+ *  all slices. It always has one. Transfers and hints have higher floors (core/rate_limit.h,
+ *  core/key_pace.h).
  */
 #ifndef CARTWHEEL_THROTTLE_H
 #define CARTWHEEL_THROTTLE_H
@@ -56,6 +57,10 @@ uint32_t throttle_tick (throttle_t *self, bool idle);
 /*  After a tick under load: the slices that other nodes should leave unused. That is at least 1,
  *  which says only that clients wait. */
 uint8_t throttle_withheld (const throttle_t *self, bool idle);
+
+/*  After a tick: the fewest slices that any node under load allows, or all slices without a load.
+ *  `loaded`: this node has one. */
+uint32_t throttle_fewest (const throttle_t *self, bool loaded);
 
 /*  The present threshold, in us. */
 uint64_t throttle_threshold (const throttle_t *self, foreground_t kind);

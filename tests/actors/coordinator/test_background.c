@@ -134,6 +134,37 @@ Test (background, other_nodes_learn_what_a_load_here_needs)
     rig_close (&rig);
 }
 
+Test (background, hints_get_the_fewest_slices_of_any_node_under_load)
+{
+    static const struct {
+        int requests;
+        uint8_t withheld_elsewhere;
+        bool hints_full;
+        uint32_t slices;
+    } seconds[] = {{1, 0, false, 0},
+                   {20, 0, false, 3},
+                   {20, LIMIT_SLICES_COUNT - 2, false, 2},
+                   {20, 0, true, 0},
+                   {0, LIMIT_SLICES_COUNT - 1, false, 1}};
+    rig_t rig;
+    rig_open (&rig, 1, 1, 1);
+    for (size_t i = 0; i < sizeof seconds / sizeof *seconds; i++) {
+        message_t *message = message_new (MESSAGE_peers);
+        message->peers.withheld = seconds[i].withheld_elsewhere;
+        drive_message (&rig.drive, 0, ROLE_GOSSIP, message);
+        s_serve (&rig, seconds[i].requests);
+        message = message_new (MESSAGE_store_stats_reply);
+        message->store_stats_reply = (store_stats_reply_t){
+            .hints_delivered = i + 1, .writes = 300 * (i + 1), .hints_full = seconds[i].hints_full};
+        rig_from (&rig, 1, message);
+        s_second (&rig);
+        cr_assert_eq (s_allowed (&rig).hint_slices, seconds[i].slices, "second %zu has %u slices",
+                      i, s_allowed (&rig).hint_slices);
+        cr_assert_eq (s_allowed (&rig).writes, 300);
+    }
+    rig_close (&rig);
+}
+
 Test (background, purges_that_want_more_make_the_slices_grow)
 {
     rig_t rig;

@@ -36,7 +36,9 @@ typedef struct {
     size_t delivered; /* as the event of the last walk says, of all peers */
     size_t left;
     size_t events;
-    uint64_t rate; /* the floor in each allowance */
+    uint64_t rate;        /* the floor in each allowance */
+    uint32_t hint_slices; /* likewise */
+    uint64_t writes;
 } rig_t;
 
 static inline uint64_t rig_state_hash (const kept_t *kept)
@@ -255,6 +257,8 @@ static inline void rig_allow (rig_t *rig, uint32_t slices, bool paused)
     message_t *message = message_new (MESSAGE_allowance);
     message->allowance.slices = slices;
     message->allowance.rate = rig->rate;
+    message->allowance.hint_slices = rig->hint_slices;
+    message->allowance.writes = rig->writes;
     message->allowance.hints_paused = paused;
     drive_message (&rig->drive, 0, ROLE_COORDINATOR, message);
     rig_react (rig);

@@ -130,6 +130,24 @@ Test (handoff, no_more_are_on_their_way_than_is_allowed)
     rig_close (&rig);
 }
 
+/*  Answers each hint at once. Returns the virtual ms until all are delivered, and closes the rig. */
+static uint64_t s_finish_ms (rig_t *rig)
+{
+    uint64_t began_us = rig->drive.now_us;
+    for (;;) {
+        while (rig->sent_count > 0)
+            rig_answer (rig, true, 0);
+        rig_drained (rig);
+        if (rig_held (rig) == 0)
+            break;
+        cr_assert_lt (rig->drive.effects.wake_us, UINT64_MAX);
+        rig_tick (rig, rig->drive.effects.wake_us - rig->drive.now_us);
+    }
+    uint64_t took_ms = (rig->drive.now_us - began_us) / MS;
+    rig_close (rig);
+    return took_ms;
+}
+
 /*  The virtual ms in which 100 hints of 64 KB are delivered with one slice. */
 static uint64_t s_deliver_ms (uint64_t rate)
 {
@@ -139,19 +157,41 @@ static uint64_t s_deliver_ms (uint64_t rate)
     rig_keep (&rig, 0, 1, 100, 64u << 10);
     rig_allow (&rig, 1, false);
     rig_start (&rig);
-    uint64_t began_us = rig.drive.now_us;
-    for (;;) {
-        while (rig.sent_count > 0)
-            rig_answer (&rig, true, 0);
-        rig_drained (&rig);
-        if (rig_held (&rig) == 0)
-            break;
-        cr_assert_lt (rig.drive.effects.wake_us, UINT64_MAX);
-        rig_tick (&rig, rig.drive.effects.wake_us - rig.drive.now_us);
-    }
-    uint64_t took_ms = (rig.drive.now_us - began_us) / MS;
-    rig_close (&rig);
-    return took_ms;
+    return s_finish_ms (&rig);
+}
+
+/*  The virtual ms in which one of two senders delivers 1,000 small hints to one node. */
+static uint64_t s_paced_ms (uint32_t hint_slices, uint64_t writes, uint64_t rate)
+{
+    rig_t rig;
+    rig_open (&rig);
+    rig.rate = rate;
+    rig.hint_slices = hint_slices;
+    rig.writes = writes;
+    rig_keep (&rig, 0, 1, 1000, 10);
+    rig_start (&rig);
+    rig_allow (&rig, 1, false);
+    return s_finish_ms (&rig);
+}
+
+Test (handoff, small_hints_yield_to_clients_by_their_number)
+{
+    uint64_t took_ms = s_paced_ms (1, 0, 32u << 20);
+    cr_assert (took_ms > 9000 && took_ms < 12500, "80 a second, not %u ms", (unsigned) took_ms);
+    took_ms = s_paced_ms (11, 0, 32u << 20);
+    cr_assert (took_ms > 1200 && took_ms < 2500, "400 a second, not %u ms", (unsigned) took_ms);
+}
+
+Test (handoff, hints_go_half_as_fast_again_as_clients_write)
+{
+    uint64_t took_ms = s_paced_ms (1, 400, 32u << 20);
+    cr_assert (took_ms > 1400 && took_ms < 2700, "380 a second, not %u ms", (unsigned) took_ms);
+}
+
+Test (handoff, hints_have_no_pace_without_a_load_or_with_a_high_rate)
+{
+    cr_assert_lt (s_paced_ms (0, 0, 32u << 20), 100);
+    cr_assert_lt (s_paced_ms (1, 0, 40u << 20), 100);
 }
 
 Test (handoff, between_bursts_there_are_pauses)
