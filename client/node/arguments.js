@@ -215,8 +215,15 @@ function request (op, key, options, named) {
 /*  The function that converts the counts of a reply. */
 export const countTypeOf = ({ bigint }) => (flagOf("bigint", bigint ?? false) ? BigInt : Number);
 
+const ONLY = Symbol("only");
+
+/*  Returns the options of a get that shows only the fields with these names. Its answer is `found` if the key has
+ *  anything. A narrow context leaves out the counters of other fields, so it is good only for a write of the named ones. */
+export const only = (options, names, narrow = true) =>
+  ({ ...options, field: null, fields: false, [ONLY]: narrow ? { only: names, limit: 1 } : { only: names } });
+
 export const getRequest = (key, options) =>
-  request("get", key, options, ["floor", "r", "field", "fields", "times", "newest", "decided"]);
+  Object.assign(request("get", key, options, ["floor", "r", "field", "fields", "times", "newest", "decided"]), options[ONLY]);
 
 export const ttlRequest = (key, options) => request("ttl", key, options, ["r", "field"]);
 

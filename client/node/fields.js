@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import { bytesOf, PUT_ID_BYTES, refuse, valueOf, writeRequest } from "./arguments.js";
 import { CartwheelError } from "./error.js";
 import { nameOf, RESOLVED } from "./reply.js";
+import { LARGE_BYTES } from "./timeouts.js";
 
 /** @typedef {import("./index.js").Bytes} Bytes */
 /** @typedef {import("./index.js").Change} Change */
@@ -32,12 +33,13 @@ export function idsOf (argument, names, least = 1) {
  *  @type {(id: string) => string[]} */
 const spellingsOf = (id) => (MEMBER.length + id.length <= NAME_BYTES ? [id, MEMBER + id] : [id]);
 
-/** The same for the option `field`. It is empty if the name has no second spelling.
- *  @type {(field: Uint8Array | undefined) => Buffer[]} */
-export function bothSpellings (field) {
-  const ids = field?.length ? spellingsOf(Buffer.from(field).toString("latin1")) : [];
-  return ids.length > 1 ? ids.map((id) => Buffer.from(id, "latin1")) : [];
-}
+/** The same for several names, as a get takes them.
+ *  @type {(ids: Set<string>) => Buffer[]} */
+export const namesOf = (ids) => [...ids].flatMap(spellingsOf).filter(Boolean).map((id) => Buffer.from(id, "latin1"));
+
+/** Whether a get that names these fields is a small request, as each read must be.
+ *  @type {(names: Buffer[]) => boolean} */
+export const areFew = (names) => names.reduce((sum, name) => sum + 2 + name.length, 0) < LARGE_BYTES;
 
 /** @type {(answer: import("./index.js").Answer) => Set<string | Buffer>} */
 export function setOf ({ fields }) {

@@ -304,7 +304,7 @@ export class Client {
   remove (key: Bytes, options?: RemoveOptions): Promise<boolean>;
 
   /** Whether the key has a value, a field or a count. With `field`, checks only that field. It
-   *  costs a `get` of the same data. A member of a Redis set counts as in `remove`. */
+   *  downloads no value but that of `field`. A member of a Redis set counts as in `remove`. */
   exists (key: Bytes, options?: Omit<GetOptions, "fields" | "newest" | "resolve" | "sum" | "times">): Promise<boolean>;
 
   /** The value of each field of a key, by name as in `Answer.fields`. Rejects with `conflict` if a

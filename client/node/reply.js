@@ -6,6 +6,8 @@ export const toBuffer = (bytes) => Buffer.from(bytes.buffer, bytes.byteOffset, b
 /** @type {WeakMap<Buffer[], Buffer>} The one value that resolve.js has made of a list of siblings. */
 export const RESOLVED = new WeakMap();
 
+const OMITS = Symbol("omits"); // The key has something, which a get with `only` may have left out.
+
 function only (values) {
   if (values.length < 2) return values[0] ?? null;
   if (RESOLVED.has(values)) return RESOLVED.get(values);
@@ -19,7 +21,7 @@ const TEXT = { text: { get () { return this.value?.toString() ?? null; } }, json
 const FIELD = { ...TEXT, value: { get () { return only(this); } } };
 const SHORT = {
   ...TEXT,
-  found: { get () { return this.values.length > 0 || this.fields.size > 0 || this.count !== undefined; } },
+  found: { get () { return this.values.length > 0 || this.fields.size > 0 || this.count !== undefined || OMITS in this; } },
   value: { get () { return only(this.values); } },
 };
 const FIELDLESS = { ...SHORT, fields: { get: () => new Map() }, counts: { get: () => new Map() } };
@@ -58,6 +60,7 @@ export function answerOf (request, reply, toCount) {
     Object.assign(found, { tag: toBuffer(reply.tag), revision: Number(reply.revision) });
   }
   if (reply.has_fields === true) found.hasFields = true;
+  if (request.only && reply.status === "ok") found[OMITS] = true;
   if (reply.no_owner === true) found.noOwner = true;
   if (request.fields || request.only || request.changes) {
     found.fields = new Map(fields.map((one) => [nameOf(one.name), valuesOf(one)]));

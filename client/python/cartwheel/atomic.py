@@ -14,7 +14,7 @@ from .arguments import Bytes, to_bytes
 from .calls import CartwheelError, Reply, Steps, about_key, rest
 from .link import RETRY, Map
 from .nodes import Nodes
-from .short import countdown
+from .short import countdown, only
 
 PAUSE = 0.008  # seconds: the bound of the first pause, which is random; it doubles
 PAUSE_MAX = 0.256
@@ -48,7 +48,6 @@ def change(nodes: Nodes, get: Map, put: Map, choose: Callable[[Reply], Optional[
 
 def create(nodes: Nodes, put: Map, timeout: float, began: float) -> Steps[Optional[Reply]]:
     get = {"op": "get", "key": put["key"], "field": put["field"]}
-    done = yield from change(
-        nodes, get, put, lambda seen: None if seen.found or seen.has_fields else put["value"],
-        timeout, began)
+    done = yield from change(nodes, only(get, []) if put["field"] is None else get, put,
+                             lambda seen: None if seen.found else put["value"], timeout, began)
     return done if done.acks else None

@@ -192,9 +192,10 @@ test("set, remove and exists read first", async () => {
     const done = await run(call, replies);
     assert.deepEqual([done.status, done.sent("context")], [status, contexts]);
   }
-  for (const [field, reply, end, fields] of [[null, found(), false, true], ["f", found(["v"]), true, null]]) {
+  const [others, named] = [found([], { status: "ok" }), found([], { fields: [{ name: bytes("f"), values: [bytes("v")] }] })];
+  for (const [field, reply, end, names] of [[null, found(), false, 0], [null, others, true, 0], ["f", others, false, 2], ["f", named, true, 2]]) {
     const done = await run((client) => client.exists("k", { field }), [reply]);
-    assert.deepEqual([done.end, done.sent("fields")], [end, [fields]]);
+    assert.deepEqual([done.end, done.sent("only")[0].length], [end, names]);
   }
 });
 
@@ -238,7 +239,7 @@ test("an atomic update begins again after changed, and not after unknown", async
 test("create writes only where nothing is", async () => {
   const create = (client) => client.create("k", "v");
   assert.equal(`${(await run(create, [found([], FIRST), { ...STORED, ...SECOND }])).end.value}`, "v");
-  for (const reply of [found(["a"], FIRST), found([], { ...FIRST, has_fields: true })]) assert.ok(!(await run(create, [reply])).end);
+  for (const reply of [found(["a"], FIRST), found([], { ...FIRST, status: "ok" })]) assert.ok(!(await run(create, [reply])).end);
 });
 
 test("no set of a batch fails for its wait in the queue", async (t) => {

@@ -25,5 +25,5 @@ class Atomic(unittest.TestCase):
 
     def test_create_writes_only_where_nothing_is(self):
         self.assertEqual(run(atomic.create, PUT, replies=[found(**FIRST), DONE]).end.values, [b"v"])
-        for reply in found(b"a", acks=2, **FIRST), found(has_fields=True, **FIRST):
+        for reply in found(b"a", acks=2, **FIRST), found(status="ok", omitted=[1], **FIRST):
             self.assertIsNone(run(atomic.create, PUT, replies=[reply]).end)

@@ -36,14 +36,16 @@ class Short(unittest.TestCase):
     def test_remove(self):
         for replies, end in ([found(b"v"), STORED], True), ([found()], False):
             done = run(short.remove, GET, DELETE, replies=replies)
-            self.assertEqual((done.end, done.sent("fields")[0], done.sent("context")[1:]), (end, True, end * [b"read"]))
+            self.assertEqual((done.end, done.sent("only")[0], done.sent("limit")[0], done.sent("context")[1:]), (end, [], None, end * [b"read"]))
         for reply, status in (found(b"v", no_owner=True), "unavailable"), (found(stale=True), "unavailable"), (refusal("bad_request"), "bad_request"):
             self.assertEqual(run(short.remove, GET, DELETE, replies=[reply]).status, status)
 
-    def test_exists_reads_one_field_or_all(self):
-        for field, reply, end, fields in (None, found(), False, True), ("f", found(b"v"), True, None):
+    def test_exists_reads_one_field_or_none(self):
+        others, names = found(status="ok", omitted=[1]), [b"f", b"\xffsf"]
+        for field, reply, end, only in ((None, found(omitted=[0]), False, []), (None, others, True, []), ("f", others, False, names),
+                                        ("f", {**others, "fields": [{"name": b"f", "values": [b"v"]}]}, True, names)):
             done = run(short.exists, Get("k", field=field).request(), replies=[reply])
-            self.assertEqual((done.end, done.sent("fields")), (end, [fields]))
+            self.assertEqual((done.end, done.sent("only")), (end, [only]))
 
     def test_the_time_left_is_rounded_up(self):
         for more, end in (({"ttl_ms": 1}, 1), ({"ttl_ms": 1000}, 1), ({"ttl_ms": 1001}, 2), ({}, math.inf), ({"status": "not_found"}, None)):
