@@ -215,8 +215,8 @@ test("keys pages through each partition", async () => {
   const ring = { status: "ok", partitions: 2 };
   const { end, sent } = await run(list, [ring, page("p1", bytes("n")), page("p2", null), page("p3", null)]);
   assert.deepEqual([end, sent("partition"), sent("after"), sent("prefix")],
-    [["p1", "p2", "p3"], [null, 0, 0, 1], [null, null, "n", null], [null, "p", "p", "p"]]);
-  assert.equal((await run(list, [ring, refusal("bad_request")])).status, "bad_request");
+    [["p1", "p2", "p3"], [null, 0, 1, 0], [null, null, null, "n"], [null, "p", "p", "p"]]);
+  assert.equal((await run(list, [ring, refusal("bad_request"), page("p2", null)])).status, "bad_request");
   const longerThanAnyKey = await run(client => client.keys("p".repeat(1025)).next(), []);
   assert.equal(longerThanAnyKey.end.done, true);
 });

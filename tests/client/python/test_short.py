@@ -60,6 +60,13 @@ class Short(unittest.TestCase):
         done = Run(nodes, short.page(nodes, 3, b"p" * 1025, None, TIMEOUT), [])
         self.assertEqual((done.end, done.requests), (([], None), []))
 
+    def test_a_listing_asks_for_several_pages_at_once_and_follows_each_cursor(self):
+        nodes, rounds = new_nodes(), []
+        for pages in short.listing(nodes, 16, b"", TIMEOUT):
+            reply = {"status": "ok", "keys": [], "next": None if rounds else b"n"}
+            rounds.append(sorted((one["partition"], one.get("after")) for steps in pages for one in Run(nodes, steps, [reply]).requests))
+        self.assertEqual(rounds, [[(first + number, after) for number in range(8)] for first, after in ((0, None), (0, b"n"), (8, None))])
+
     def test_a_page_of_keys(self):
         nodes = new_nodes()
         done = Run(nodes, short.page(nodes, 3, b"p", b"a", TIMEOUT), [{"status": "ok", "keys": [b"p1"], "next": b"n"}])
