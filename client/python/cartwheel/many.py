@@ -9,11 +9,11 @@ from __future__ import annotations
 import time
 from collections import deque
 from functools import partial
-from typing import Deque, List, Optional, Union
+from typing import Deque, Dict, List, Optional, Union
 
-from .calls import SHED, SHED_MOST, Call, CartwheelError, Reply, Steps, ticket_request, to_reply, too_late, unknown_add
+from .calls import SHED, SHED_MOST, Call, CartwheelError, Reply, Steps, received_of, ticket_request, to_reply, too_late, unknown_add
 from .engine import Engine, Flight
-from .link import RETRY, Map
+from .link import LOOK, RETRY, Map
 from .threads import Caller
 
 REPLY_BYTES = 1 << 20  # assumed size of a get's reply, at first
@@ -24,8 +24,7 @@ class Many:
         self.engine, self.nodes, self.timeout, self.caller = engine, engine.nodes, timeout, caller
         self.drive = partial(caller.threads.drive, caller)
         self.requests = requests
-        self.calls = [Call(self.nodes, ticket_request(one) if one["op"] == "add" else one, timeout)
-                      for one in requests]
+        self.calls: Dict[int, Call] = {}  # those that have begun, and have not succeeded
         self.ends: List[Union[Reply, CartwheelError, None]] = [None] * len(requests)
         self.waiting: Deque[int] = deque(range(len(requests)))
         self.flying = 0
@@ -35,15 +34,41 @@ class Many:
         self.until, self.margin = time.monotonic() + timeout, min(RETRY, timeout / 4)
 
     def run(self) -> List[Union[Reply, CartwheelError]]:
+        if all(one["op"] == "get" for one in self.requests):
+            self._read()
         while self.waiting and self.engine.has_room() and self.ends[self.waiting[0]] is None:
             self.until = time.monotonic() + self.timeout  # No node could answer yet.
-            self._begin()
+            self._begin(self.waiting.popleft())
         while self.flying or self._goes_on():
             self._round()
-        return [self._unsent(call) if end is None else end for call, end in zip(self.calls, self.ends)]
+        return [self._unsent(self._call(index)) if end is None else end for index, end in enumerate(self.ends)]
 
-    def _begin(self) -> None:
-        index = self.waiting.popleft()
+    def _read(self) -> None:
+        """Offers one window of gets after the other to `read_alone`, until a call is slow or fails, or that gains nothing twice in a row."""
+        misses = 0
+        while self.waiting and misses < 2 and not self.calls:
+            some = [self.waiting.popleft() for _ in range(min(len(self.waiting), self.engine.room(self.answer)))]
+            found = self.caller.threads.read_alone([self.requests[index] for index in some], self.timeout)
+            self.until, misses = time.monotonic() + self.timeout, 0 if found else misses + 1
+            for place, index in enumerate(some):
+                if place not in found:
+                    self._begin(index)
+            for place, reply in found.items():
+                self.ends[some[place]] = to_reply(reply)
+                self._expect(received_of(reply))
+            if self.flying:
+                self.drive(lambda: not self.flying, time.monotonic() + 4 * LOOK)
+
+    def _expect(self, received: int) -> None:
+        self.answer += (received - self.answer) // 4
+
+    def _call(self, index: int) -> Call:
+        if index not in self.calls:
+            request = self.requests[index]
+            self.calls[index] = Call(self.nodes, ticket_request(request) if request["op"] == "add" else request, self.timeout)
+        return self.calls[index]
+
+    def _begin(self, index: int) -> None:
         self.flying += 1
         self.engine.begin(Flight(self._steps(index), partial(self._take, index), self.engine.has_room(), owner=self.caller))
 
@@ -62,7 +87,7 @@ class Many:
                 self.drive(self._has_room, self.until)
             if not goes_on:
                 break
-            self._begin()
+            self._begin(self.waiting.popleft())
         self.drive(lambda: not self.flying or self._goes_on(), float("inf"))
         if self._goes_on():
             self.drive(lambda: False, min(self.until, time.monotonic() + self.pause))
@@ -76,7 +101,7 @@ class Many:
         return call.error(self.nodes.given[0])
 
     def _steps(self, index: int) -> Steps[Reply]:
-        call, request = self.calls[index], self.requests[index]
+        call, request = self._call(index), self.requests[index]
         if request["op"] == "get":
             call.weight = self.answer
         if request["op"] == "add" and not call.doubtful:
@@ -89,13 +114,13 @@ class Many:
             call = self.calls[index] = Call(self.nodes, {**request, "ticket": ticket}, self.timeout)
         found = yield from call.steps(self.until)
         if not call.write:
-            self.answer += (call.received - self.answer) // 4
+            self._expect(call.received)
         return to_reply(found)
 
     def _take(self, index: int, reply: Optional[Reply], error: Optional[BaseException]) -> None:
         if error is not None and not isinstance(error, CartwheelError):  # of a signal handler
             raise error
-        call = self.calls[index]
+        call = self.calls.pop(index) if reply is not None else self._call(index)
         self.flying -= 1
         self.ends[index] = reply if reply is not None else unknown_add() if call.doubtful and "ticket" in call.request else error
         if error and (call.unsettled or (call.void and not call.doubtful)):

@@ -156,6 +156,11 @@ class Nodes:
             return self.current
         return self.best(self.candidates(roams and not self.direct, now), self.given.index(self.current), (), [], now)
 
+    def is_sound(self, link: Link, now: float) -> bool:
+        """Whether a success at this node would tell nothing new, and no other node is to be preferred."""
+        return link.health.state(now) == UP and not (
+            link.health.failures or link.sent or link.standby or link.region != self.given[0].region)
+
     def next(self, link: Link, asked: Collection[Link], homes: List[Link], roams: bool, now: float) -> Link:
         """The node to try after `link`."""
         links = self.candidates(roams, now)
