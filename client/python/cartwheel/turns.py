@@ -5,6 +5,9 @@ the newest call then goes first, unless it would pass a call on its key, and one
 
 The C client holds a write back while its socket is full. ZeroMQ's queue hides that state, and a write
 would expire in it. So large writes have a window of their own, which begins small, like TCP's slow start.
+
+If the calls' wait is limited, they should wait here, where the newest goes first, and not in the
+nodes' queues. So the window of such a *prompt* client stays near its use, and slow replies halve it.
 """
 from __future__ import annotations
 
@@ -16,6 +19,7 @@ IN_FLIGHT = 256      # limit of the places in flight; other calls wait in a queu
 PLACE_BYTES = 16384  # A call takes a place for so many bytes, and one at least.
 IN_FLIGHT_MIN = 2    # after refusals
 IN_FLIGHT_SLOW = 16  # after time-outs, which a slow disk causes at any number
+IN_FLIGHT_PROMPT = 32  # of a prompt client that needs few
 UPLOADS_FIRST = 16   # places for large writes, until the link has carried more in time
 STANDING = 0.25      # A backlog stands if its oldest call has waited so many seconds.
 OLDEST_SHARE = 8     # It still gets one of so many turns.
@@ -42,6 +46,7 @@ class Waiter(NamedTuple):
 class Turns(Generic[C]):
     def __init__(self) -> None:
         self.window = float(IN_FLIGHT)
+        self.prompt = False
         self._upload_window = float(UPLOADS_FIRST)
         self.progress = -math.inf  # when a try last succeeded, or the window got smaller
         self._shrunk = self.heard = -math.inf
@@ -121,6 +126,11 @@ class Turns(Generic[C]):
                 self._quickest = min(self._quickest, took)
                 spare = max(limit / 2 - self._quickest, self._quickest / 4)  # A queue leaves it half of its time.
                 took, limit = took - self._quickest, min(self._quickest + limit / LARGE_SHARE, spare)
+            elif self.prompt and took > limit:
+                return self._shrink(began, now, flying, IN_FLIGHT_SLOW)
+            elif self.prompt and self.window > max(2 * flying, IN_FLIGHT_PROMPT):
+                self.window = max(2 * flying, IN_FLIGHT_PROMPT)
+                return
             elif self.window == IN_FLIGHT:
                 return
             if own == 1 or took <= limit:

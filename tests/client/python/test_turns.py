@@ -3,6 +3,7 @@ import asyncio
 import socket
 import math
 import unittest
+from collections import deque
 
 import cartwheel
 import scripted
@@ -17,6 +18,30 @@ def order(calls, now):
     for call in calls:
         turns.add(call, Waiter(0, call[0].lower().encode(), call[0].isupper()))
     return [turns.pop(now) for _ in calls]
+
+
+def share_in_a_burst(prompt, capacity):
+    """Eight clients offer half of the capacity for 2 s, and then three times for 6 s, to nodes that serve in order.
+
+    Returns the share of the capacity that the burst's calls get within 2 s of their start."""
+    clients, flying, queue, in_time = [Turns() for _ in range(8)], 8 * [0], deque(), 0
+    for tick in range(8 * capacity):
+        now, starts = tick / capacity, range(3 * tick, 3 * tick + 3) if tick >= 2 * capacity else [tick // 2] * (tick % 2)
+        for number in starts:
+            clients[number % 8].add((now, number), Waiter(now, b"%d" % number, False))
+        for index, turns in enumerate(clients):
+            turns.prompt = prompt
+            while turns.since() + 1 < now:
+                turns.remove(turns.oldest())
+            while turns and turns.has_room(flying[index], ()):
+                queue.append((index, turns.pop(now)[0], now))
+                flying[index] += 1
+        if queue:
+            index, start, sent = queue.popleft()
+            clients[index].take("ok" if now < sent + 2 else "timeout", sent, sent + 0.5, now, flying[index])
+            flying[index] -= 1
+            in_time += 2 <= start and now < start + 2
+    return in_time / (6 * capacity)
 
 
 class Queue(unittest.TestCase):
@@ -50,6 +75,19 @@ class Window(unittest.TestCase):
                 turns.take(status, now, now + 1, now + 0.1, 100)
             sizes.append(turns.window)
         self.assertEqual(sizes, [50, 25, 16, 16, 8, 8, 11])
+
+    def test_prompt_clients_leave_the_nodes_no_long_queue(self):
+        self.assertLess(share_in_a_burst(False, 500), 0.6)
+        self.assertGreater(share_in_a_burst(True, 500), 0.9)
+
+    def test_a_prompt_client_regains_its_window_while_replies_are_quick(self):
+        turns, sizes = Turns(), []
+        turns.prompt = True
+        for count, took, flying in (1, 0.01, 1), (224, 0.01, 256), (5, 0.6, 256):
+            for _ in range(count):
+                turns.take("ok", 0, 0.5, took, flying)
+            sizes.append(turns.window)
+        self.assertEqual(sizes, [32, 256, 128])
 
     def test_a_large_write_that_has_waited_long_halves_it(self):
         for size, flying, windows in (2**17, 128, [256, 64, 72]), (2**17, 8, [256] * 3), (100, 128, [256] * 3):
