@@ -50,6 +50,27 @@ for (const [name, call, status, resent] of [
   });
 }
 
+test("a gathered write is not in doubt, keeps its bytes, and its time has not begun", async (t) => {
+  for (const closes of [true, false]) {
+    const seen = [];
+    const client = new Client(await listen(t, ({ op, key, value, timeout }) => {
+      if (op === "put" && `${Buffer.from(key)}` === "gathered") seen.push([`${Buffer.from(value)}`, timeout > 10000]);
+      return op === "put" && key.length === "held".length ? null : { ...STORED, bundles: 64 };
+    }), { timeout: 60000, discovery: false });
+    await client.ask("ping");
+    const value = Buffer.from("v");
+    const [held, gathered] = ["held", "gathered"].map((key) => client.put(key, value).then(() => "ok", (error) => error.status));
+    value.fill("x");
+    if (!closes) {
+      const clock = performance.now.bind(performance);
+      t.mock.method(performance, "now", () => clock() + 100000);
+      await gathered;
+    }
+    client.close();
+    assert.deepEqual([await held, await gathered, seen], closes ? ["unknown", "no_node", []] : ["unknown", "ok", [["v", true]]]);
+  }
+});
+
 test("a member that refuses its greeting keeps its connection, and does not serve", async (t) => {
   const greeted = [];
   const link = new Link(await listen(t, (_, connection) => greeted.push(connection) && refusal("unavailable")), "learned");

@@ -8,7 +8,8 @@ import unittest
 from unittest import mock
 
 import harness
-from cartwheel import AsyncClient, CartwheelError, Client, Get, Put
+from bundles import unbundle
+from cartwheel import AsyncClient, CartwheelError, Client, Get, Put, engine
 from cartwheel.link import GREETING, Link
 from cartwheel.turns import IN_FLIGHT
 from fakes import FakeNode, pack, proper
@@ -60,6 +61,17 @@ class Late(FakeNode):
         request = harness.unpack(body)
         self.requests += [request] * ("put_id" in request)
         self.delayed.append((time.monotonic() + 1.3, (client, b"", pack(proper(request)))))
+
+
+class Bundling(FakeNode):
+    """Takes bundles, and never answers a request about the key `held`."""
+
+    def serve(self):
+        client, _, body = self.socket.recv_multipart()
+        for request in map(harness.unpack, unbundle(body)):
+            self.requests += [request] * ("key" in request)
+            if request.get("key") != b"held":
+                self.socket.send_multipart((client, b"", pack({**proper(request), "bundles": 64})))
 
 
 class Engine(unittest.TestCase):
@@ -136,6 +148,46 @@ class Engine(unittest.TestCase):
         node = FakeNode(["silent"])
         ends = self.play([node], lambda _: asyncio.run(asyncio.wait_for(run(node), 60)))
         self.assertEqual((ends[0].status, ends[-1].status), ("unknown", "no_node"))
+
+    def test_a_gathered_write_is_not_in_doubt_and_its_time_has_not_begun(self):
+        async def run(node, closes):
+            async with AsyncClient(node.endpoint, timeout=60) as client:
+                await client.get("first")
+                held, gathered = (asyncio.ensure_future(client.put(key, "v")) for key in ("held", "gathered"))
+                await asyncio.sleep(0)
+                if not closes:
+                    skipped.append(100)
+                    await gathered
+            return [getattr(end, "status", "ok") for end in await asyncio.gather(held, gathered, return_exceptions=True)]
+        skipped, clock = [], time.monotonic
+        self.enterContext(mock.patch("time.monotonic", lambda: clock() + sum(skipped)))
+        for closes, status, times in (True, "no_node", []), (False, "ok", [True]):
+            node = Bundling(["ok"])
+            self.assertEqual(self.play([node], lambda _: asyncio.run(run(node, closes))), ["unknown", status])
+            self.assertEqual([one["timeout"] > 10000 for one in node.requests if one["key"] == b"gathered"], times)
+
+    @mock.patch.object(engine, "ALONE", math.inf)
+    def test_a_get_that_is_slow_or_refused_is_taken_over_and_not_sent_twice(self):
+        def read(client):
+            client.get("first")
+            with mock.patch.object(Link, "take_over", autospec=True, side_effect=Link.take_over) as taking:
+                ends = client.many(map(Get, "ab")) if batches else [client.get(key) for key in "ab"]
+            return [one.value for one in ends], taking.called, client.traffic.requests
+        for batches in False, True:
+            for step in "sluggish", "garbage", "overloaded":
+                nodes = [FakeNode(["ok", step, "ok"]), FakeNode(["ok"])]
+                self.assertEqual(self.play(nodes, read, timeout=60), ([b"a", b"b"], True, 3), step)
+                keys = [[one["key"] for one in node.requests] for node in nodes]
+                self.assertEqual((keys[0].count(b"a"), keys[1].count(b"a")), (1, step == "overloaded"), step)
+
+    @mock.patch.multiple(engine, ALONE=math.inf, LOOK=60)
+    def test_gets_that_succeed_at_once_need_no_call(self):
+        def read(client):
+            client.get("first")
+            with mock.patch.object(engine.Engine, "begin", side_effect=AssertionError):
+                return [one.value for one in (client.get("k"), *client.many(map(Get, keys)))]
+        keys = [b"%d" % number for number in range(300)]
+        self.assertEqual(self.play([Bundling(["ok"])], read, timeout=600), [b"k", *keys])
 
     def test_a_replacement_is_not_reopened_for_the_ring(self):
         with mock.patch.object(Link, "open", autospec=True, side_effect=Link.open) as opening:
