@@ -30,7 +30,6 @@ EXTRA_DIST += \
 	%D%/node/affinity.js \
 	%D%/node/arguments.js \
 	%D%/node/atomic.js \
-	%D%/node/certificate.js \
 	%D%/node/cluster.js \
 	%D%/node/cluster_check.js \
 	%D%/node/curve.js \
@@ -75,7 +74,6 @@ EXTRA_DIST += \
 	%D%/python/cartwheel/atomic.py \
 	%D%/python/cartwheel/base.py \
 	%D%/python/cartwheel/calls.py \
-	%D%/python/cartwheel/certificate.py \
 	%D%/python/cartwheel/client.py \
 	%D%/python/cartwheel/cluster.py \
 	%D%/python/cartwheel/cluster_check.py \
@@ -90,7 +88,6 @@ EXTRA_DIST += \
 	%D%/python/cartwheel/names.py \
 	%D%/python/cartwheel/nodes.py \
 	%D%/python/cartwheel/outlier.py \
-	%D%/python/cartwheel/prior.py \
 	%D%/python/cartwheel/py.typed \
 	%D%/python/cartwheel/reasons.py \
 	%D%/python/cartwheel/resolve.py \

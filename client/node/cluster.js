@@ -2,13 +2,30 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { readPublic, readSecret } from "./certificate.js";
 import { parseToken, refuseMisplaced, withSpares } from "./token.js";
 
 const LOOPBACK = "tcp://127.0.0.1:7101";
 const LINE = /^\s*([\w-]+)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^#]*?))\s*(?:#.*)?$/;
 const HOST = /^(?:tcp:\/\/)?(?:([\w.-]+|\[[\w:.%-]+\])(?::(\d{1,5}))?|([\da-f]*:[\da-f]*:[\da-f:.]*))$/i;
 const PORT = 7101;
+
+/*  Reads a key, in Z85, from a file of `cartwheel keygen` or CZMQ. */
+function readKey (path, kind) {
+  const found = readFileSync(path, "utf8").match(new RegExp(`^\\s*${kind}-key\\s*=\\s*"([!-~]{40})"`, "m"));
+  if (found === null) throw new Error(`${path}: there is no ${kind} key in it; \`cartwheel keygen\` makes certificates`);
+  return found[1];
+}
+
+const readPublic = (path) => readKey(path, "public");
+
+/*  Reads the secret key from `path`_secret or `path`. security.md lists the allowed modes. */
+function readSecret (path) {
+  const secret = existsSync(`${path}_secret`) ? `${path}_secret` : path;
+  const { uid, mode } = statSync(secret);
+  const lent = uid === 0 && (process.geteuid?.() !== 0 || !(mode & 0o200));
+  if (mode & (lent ? 0o037 : 0o077)) throw new Error(`${secret}: others may read the secret key; chmod 600 it`);
+  return readKey(secret, "secret");
+}
 
 function completeOne (word) {
   const [, host, port = PORT, ipv6] = HOST.exec(word) ?? [];

@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import os
+import re
 import time
 from dataclasses import replace
 from typing import Any, Callable, Iterable, List, Optional, Sequence, Tuple, Union
@@ -12,7 +13,6 @@ from . import cluster, short, sums, tokens
 from .arguments import Add, Bytes, Delete, Get, Put, Quorum, Request, Resolve, Seconds, checked, flag, resolver, seconds
 from .atomic import change
 from .calls import CartwheelError, Merge, Reply, Steps, T, about_key, ask
-from .certificate import read_public, read_secret
 from .engine import Engine
 from .fields import remove_names
 from .link import Link, Map, Own
@@ -43,6 +43,29 @@ def _requests(get: Get, put: Put) -> Tuple[Map, Map]:
     return {**read, "newest": None, "times": write["keep_ttl"] or read["newest"], "keep_ttl": write["keep_ttl"]}, write
 
 
+def _read_public(path: str) -> bytes:
+    """Reads a certificate's public key, in Z85."""
+    return _read_key(path, "public")
+
+
+def _read_secret(path: str) -> bytes:
+    """Reads the secret key from `path`_secret or `path`. security.md lists allowed modes."""
+    secret = path + "_secret" if os.path.exists(path + "_secret") else path
+    status = os.stat(secret)
+    lent = status.st_uid == 0 and (os.geteuid() != 0 or not status.st_mode & 0o200)
+    if status.st_mode & (0o037 if lent else 0o077):
+        raise ValueError("%s: others may read the secret key; chmod 600 it" % secret)
+    return _read_key(secret, "secret")
+
+
+def _read_key(path: str, kind: str) -> bytes:
+    with open(path, encoding="utf-8", errors="replace") as file:
+        found = re.search(r'^\s*%s-key\s*=\s*"([!-~]{40})"' % kind, file.read(), re.MULTILINE)
+    if found is None:
+        raise ValueError("%s: there is no %s key in it; `cartwheel keygen` makes certificates" % (path, kind))
+    return found[1].encode()
+
+
 def _links(given: Sequence[cluster.Endpoints], certificate: Optional[str], server_keys: Sequence[str],
            token: Optional[str]) -> Tuple[List[Link], Optional[Own]]:
     """Returns the given nodes and the client's keys, with defaults from cluster.py."""
@@ -65,8 +88,8 @@ def _links(given: Sequence[cluster.Endpoints], certificate: Optional[str], serve
                 for one in dict.fromkeys(user.with_spares(endpoints))], user.own
     if len(server_keys) != (len(endpoints) if certificate else 0):
         raise ValueError("with CURVE a client needs its own certificate, and in server_keys one of each node, in order")
-    own = Own(read_public(certificate), read_secret(certificate)) if certificate else None
-    keys: Sequence[Optional[bytes]] = [read_public(path) for path in server_keys] or [None] * len(endpoints)
+    own = Own(_read_public(certificate), _read_secret(certificate)) if certificate else None
+    keys: Sequence[Optional[bytes]] = [_read_public(path) for path in server_keys] or [None] * len(endpoints)
     return [Link(endpoint, key) for endpoint, key in dict(zip(endpoints, keys)).items()], own
 
 
