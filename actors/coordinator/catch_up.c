@@ -59,7 +59,7 @@ static informant_t *s_informant (catch_up_t *search, uint64_t node, bool again)
  *  that is only the default. */
 static bool s_wants_one_owner (const coordinator_t *self, const operation_t *operation)
 {
-    if (operation->paxos != NULL)
+    if (operation->handler->needs_majority)
         return false;
     if (operation->op == OP_GET && operation->given_quorum > 0)
         return operation->given_quorum == 1;
@@ -297,7 +297,7 @@ static void s_set_times (const coordinator_t *self, operation_t *operation)
 {
     uint64_t now_us = self->stepped_us;
     uint64_t left_us = operation->deadline_us > now_us ? operation->deadline_us - now_us : 0;
-    bool reads = operation->op == OP_GET && operation->paxos == NULL;
+    bool reads = operation->handler->only_reads;
     uint64_t time_us = left_us / 4 *
                        (reads                    ? READ_QUARTERS
                         : operation->catching_up ? 1

@@ -91,7 +91,7 @@ static bool s_needs_room (const coordinator_t *self)
 bool cross_region_is_behind (const coordinator_t *self, const operation_t *operation,
                              const attempt_state_t *attempt, uint64_t now_us)
 {
-    return operation_writes (operation) && operation->paxos == NULL && attempt->relay == 0 &&
+    return operation->handler->spares_loaded && attempt->relay == 0 &&
            attempt->result == RESULT_PENDING && !attempt->late &&
            now_us <
                (operation->answered ? operation->began_us + WAIT_US : operation->deadline_us) &&

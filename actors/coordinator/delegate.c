@@ -34,9 +34,10 @@ step_t delegate_change (operation_t *operation, const request_t *request, uint64
     return STEP_CONTINUE;
 }
 
-step_t delegate_change_reply (coordinator_t *self, operation_t *operation, const message_t *message,
-                              effects_t *effects)
+step_t delegate_change_reply (coordinator_t *self, operation_t *operation, message_t *message,
+                              uint64_t now_us, effects_t *effects)
 {
+    (void) now_us;
     const admin_reply_t *reply = &message->admin_reply;
     if (reply->status == STATUS_OK) {
         user_reply_t done = {0}; /* Other ops fill only the head, which all replies share. */
@@ -118,8 +119,9 @@ static void s_drop_foreign (const operation_t *operation, delegated_reply_t *rep
 }
 
 step_t delegate_take_reply (coordinator_t *self, operation_t *operation, message_t *message,
-                            effects_t *effects)
+                            uint64_t now_us, effects_t *effects)
 {
+    (void) now_us;
     delegated_reply_t *reply = &message->delegated_reply;
     if (reply->status != STATUS_OK)
         return reply_failure (self, operation, effects, (status_t) reply->status, "%.*s",

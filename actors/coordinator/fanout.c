@@ -260,7 +260,7 @@ void fanout_end (coordinator_t *self, operation_t *operation, uint64_t now_us, e
         return;
     unsigned kept = cross_region_outbox (self, operation, ~0u);
     /* Such a write has promised no copy, and its hints would make the next ones fail too. */
-    bool failed = operation->paxos == NULL && !operation->answered &&
+    bool failed = operation->handler->spares_loaded && !operation->answered &&
                   quorum_count (&operation->quorum, QUORUM_STORED, false) < operation->need;
     for (uint8_t slot = 0; slot < LIMIT_N; slot++) {
         const attempt_state_t *owner = quorum_slot (&operation->quorum, slot);

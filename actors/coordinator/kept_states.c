@@ -9,6 +9,7 @@
 #include "core/key/key_expiry.h"
 #include "core/key/object_codec.h"
 #include "core/memory_share.h"
+#include "handler.h"
 
 #define TRUST_MAX 2u
 #define BUSY_US 1000000u
@@ -86,8 +87,7 @@ static void s_charge (kept_states_t *self, kept_state_t *kept, uint64_t bytes)
 static bool s_serves (const operation_t *operation)
 {
     const get_part_t *get = &operation->get;
-    return operation->op == OP_GET && operation->paxos == NULL && !get->whole &&
-           get->shorten == 0 &&
+    return operation->handler->only_reads && !get->whole && get->shorten == 0 &&
            (get->only || operation->field.size > 0 || operation->client_op == OP_TTL);
 }
 

@@ -21,7 +21,7 @@ void put_answer_late (coordinator_t *self, operation_t *operation, size_t acks, 
                       effects_t *effects);
 
 /*  Tells the client why the write was refused, and that nothing was stored. It asserts that no
- *  mint is awaited or in doubt (home.h), and that a conditional write has proposed nothing. */
+ *  mint is awaited or in doubt (home.h). */
 void put_answer_unminted (coordinator_t *self, operation_t *operation, status_t status,
                           effects_t *effects);
 /*  Sends `unavailable`, because too few owners have answered the lookup (lookup.h). */

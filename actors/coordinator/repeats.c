@@ -46,7 +46,7 @@ bool repeats_witness (coordinator_t *self, operation_t *operation)
 bool repeats_may_be_hidden (const operation_t *operation, const object_t *object)
 {
     const get_part_t *get = &operation->get;
-    if (operation->paxos != NULL || get->whole || get->shorten > 0)
+    if (operation->handler->needs_majority || get->whole || get->shorten > 0)
         return false;
     bool sloppy = quorum_count (&operation->quorum, QUORUM_READ, true) < operation->need;
     return sloppy || (get->has_floor && !context_includes (&object->context, &get->floor));

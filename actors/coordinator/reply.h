@@ -46,14 +46,6 @@ step_t reply_refusal_for (coordinator_t *self, bytes_t client, bytes_t id, effec
             GIVE (record, reply, region, region_shown (ring_identity ((self)->ring)->region)); \
     } while (0)
 
-/*  Gives the reply to a decided get or a conditional write a revision_tag_t. */
-#define REPLY_TAG(record, reply, value)                     \
-    do {                                                    \
-        revision_tag_t tag_ = (value);                      \
-        GIVE (record, reply, tag, paxos_encode_tag (tag_)); \
-        GIVE (record, reply, revision, tag_.revision);      \
-    } while (0)
-
 void reply_send (coordinator_t *self, operation_t *operation, status_t status,
                  const schema_t *schema, const void *reply, effects_t *effects);
 

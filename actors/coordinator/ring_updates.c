@@ -5,7 +5,6 @@
 #include "core/replication.h"
 #include "cross_region.h"
 #include "fence.h"
-#include "actors/coordinator/paxos/proposer.h"
 #include "warmup.h"
 
 /*  Attempts at unreachable nodes are down, and their operations go on at once. */
@@ -95,8 +94,8 @@ void ring_updates_take (coordinator_t *self, const event_t *event, effects_t *ef
             continue;
         if (message->type == MESSAGE_snapshot)
             quorum_follow_ring (&self->table[i]->quorum, self->ring);
-        if (operation_proposes (self->table[i]))
-            proposer_follow (self, self->table[i], event->now_us);
+        if (self->table[i]->handler->follow != NULL)
+            self->table[i]->handler->follow (self, self->table[i], event->now_us);
         else if (message->type == MESSAGE_snapshot)
             fence_follow (self, self->table[i], event->now_us);
         s_reconsider (self, self->table[i], event->now_us);

@@ -72,7 +72,7 @@ bool warmup_awaits_slots (const coordinator_t *self, const operation_t *operatio
         ready += row->phase == SLOT_READY && ring_reachable (self->ring, row->owner);
         comes = comes || s_comes (self, operation, row, now_us);
     }
-    if (!comes || operation_reads (operation) || operation->paxos != NULL)
+    if (!comes || operation_reads (operation) || operation->handler->needs_majority)
         return comes && ready < operation->need;
     quorum_t quorum = operation->quorum;
     quorum_init (&quorum, self->ring, operation->partition, 0);

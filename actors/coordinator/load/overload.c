@@ -69,7 +69,7 @@ void overload_note_reply (overload_t *self, size_t unanswered, const operation_t
         self->replied_bytes +=
             operation->op == OP_GET ? operation->key_bytes : operation->work_bytes;
     }
-    if (operation_writes (operation) && operation->paxos == NULL &&
+    if (operation_writes (operation) && operation->handler->measures_load &&
         SLOW_SHARE * (now_us - operation->began_us) > operation->deadline_us - operation->began_us)
         self->slow_us = now_us + WINDOW_US;
     self->bytes -= operation->work_bytes;

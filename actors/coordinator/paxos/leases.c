@@ -145,16 +145,17 @@ static void s_pass_on (coordinator_t *self, const operation_t *operation, effect
         s_send (self, operation->turn.keeper, turn, effects);
 }
 
-step_t leases_advance (coordinator_t *self, operation_t *operation, effects_t *effects)
+step_t leases_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                       effects_t *effects)
 {
     turn_part_t *turn = &operation->turn;
     if (turn->step <= TURN_END) {
         uint64_t keeper = s_find_keeper (self, operation, effects);
-        turn->since_us = keeper == turn->keeper ? turn->since_us : self->stepped_us;
+        turn->since_us = keeper == turn->keeper ? turn->since_us : now_us;
         turn->keeper = keeper;
         if (turn->step == TURN_ASK &&
             (turn->keeper == 0 || !stalls_has_majority (self, operation) ||
-             self->stepped_us >= operation->deadline_us))
+             now_us >= operation->deadline_us))
             turn->step = TURN_END;
         s_pass_on (self, operation, effects);
     }
@@ -162,7 +163,7 @@ step_t leases_advance (coordinator_t *self, operation_t *operation, effects_t *e
         reply_failure_for (self, operation, effects, REASON_ASK_ANOTHER,
                            "this node is stopping; ask another one");
     else if (turn->step == TURN_ASK)
-        operation_wake (operation, self->stepped_us + ASK_US);
+        operation_wake (operation, now_us + ASK_US);
     else {
         turn_reply_t reply = {0};
         if (turn->step == TURN_FREE || turn->step == TURN_AWAITED) {

@@ -20,7 +20,8 @@
 void leases_read (operation_t *operation, const request_t *request);
 
 /*  Begins a `turn`, or handles its tick. */
-step_t leases_advance (coordinator_t *self, operation_t *operation, effects_t *effects);
+step_t leases_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                       effects_t *effects);
 
 /*  Takes a MESSAGE_turn from the replica here. */
 void leases_take (coordinator_t *self, const turn_t *turn, effects_t *effects);

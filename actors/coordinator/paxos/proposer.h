@@ -18,21 +18,12 @@
 
 #include "actors/coordinator/coordinator_state.h"
 
-/*  Gives a new operation its `paxos`, if the request has `decided` or `if_unchanged`. */
+/*  Gives a new operation the proposer as its handler (handler.h), and the proposer's state. The
+ *  request has `decided` or `if_unchanged`. */
 void proposer_take (coordinator_t *self, operation_t *operation, const request_t *request);
 
 /*  Returns a decided get without a client, which commits the open proposal of a key. It begins at
  *  the next tick. Returns NULL if the node is busy. */
 operation_t *proposer_new_recovery (coordinator_t *self, bytes_t key);
-
-step_t proposer_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                       effects_t *effects);
-step_t proposer_reply (coordinator_t *self, operation_t *operation, message_t *message,
-                       uint64_t now_us, effects_t *effects);
-step_t proposer_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                      effects_t *effects);
-
-/*  Call after a new snapshot, in place of fence_follow. */
-void proposer_follow (coordinator_t *self, operation_t *operation, uint64_t now_us);
 
 #endif

@@ -1,0 +1,46 @@
+/*  handler.h - the state machine that runs an operation, and the rules in which it differs from the
+ *  others.
+ *
+ *  An operation gets its handler once, from its request (handlers.h). That is the only choice
+ *  between a plain and a conditional operation. The modules that both kinds share, such as fence.c
+ *  and put_answer.c, follow the handler's rules, and know nothing of Paxos.
+ */
+#ifndef CARTWHEEL_HANDLER_H
+#define CARTWHEEL_HANDLER_H
+
+#include "operation.h"
+
+typedef struct coordinator coordinator_t;
+
+typedef step_t (handler_step_fn) (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                                  effects_t *effects);
+
+struct handler {
+    handler_step_fn *begin; /* The node is ready for the operation (waiting.h). */
+    handler_step_fn *tick;  /* The operation has begun, and is due. */
+    /* Takes a message with the operation's id. NULL: the handler gets no replies this way. */
+    step_t (*reply) (coordinator_t *self, operation_t *operation, message_t *message,
+                     uint64_t now_us, effects_t *effects);
+    message_type_t reply_type; /* Other replies are ignored. 0: `reply` gets all of them. */
+
+    /* Each of these may be NULL. */
+    /* Takes a change of the ring or of the peers, in place of fence_follow. */
+    void (*follow) (coordinator_t *self, operation_t *operation, uint64_t now_us);
+    /* Adjusts `need`, before each count of a write's acknowledgements. */
+    void (*review_need) (const coordinator_t *self, operation_t *operation);
+    /* These add fields to the reply to a get of `object`, and to that of a successful write. */
+    void (*describe_read) (const coordinator_t *self, const operation_t *operation,
+                           const object_t *object, get_reply_t *got);
+    void (*describe_write) (coordinator_t *self, operation_t *operation, write_reply_t *written);
+    /* Frees the handler's own state. */
+    void (*clear) (operation_t *operation);
+
+    const char *retry_fields; /* A client repeats these if the outcome of a write is unknown. */
+    bool needs_majority;      /* The quorum is a majority of the owners, whatever r and w are. */
+    bool only_reads;          /* It is a get that sends no vote or write before its reply. */
+    bool measures_load;       /* Its time shows the replicas' load, as it waits for no rival. */
+    bool spares_loaded;       /* It waits for a loaded owner, and a failure leaves that no hint. */
+    bool ends_at_until;       /* The replicas drop its messages after the request's `until`. */
+};
+
+#endif
