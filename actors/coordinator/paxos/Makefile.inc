@@ -8,6 +8,7 @@ libcore_a_SOURCES += \
 	%D%/leases.c %D%/leases.h \
 	%D%/phases.c %D%/phases.h \
 	%D%/proposer.c %D%/proposer.h \
+	%D%/proposer_state.h \
 	%D%/short_path.c %D%/short_path.h \
 	%D%/stalls.c %D%/stalls.h \
 	%D%/votes.c %D%/votes.h

@@ -3,6 +3,7 @@
 #define CARTWHEEL_CONDITION_H
 
 #include "actors/coordinator/coordinator_state.h"
+#include "proposer_state.h"
 
 /*  Judges the write by a state without an open proposal, at the present time. */
 paxos_verdict_t condition_judge (const coordinator_t *self, const operation_t *operation,

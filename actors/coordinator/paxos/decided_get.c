@@ -2,11 +2,12 @@
 #include "decided_get.h"
 
 #include "core/key/key_expiry.h"
+#include "proposer_state.h"
 
 bool decided_get_restart_if_expired (const coordinator_t *self, operation_t *operation,
                                      const object_t *object)
 {
-    paxos_part_t *paxos = operation->paxos;
+    proposer_state_t *paxos = operation->paxos;
     if (!key_expiry_falls_between (object, paxos->first_look_ms, self->time_ms))
         return false;
     paxos->first_look_ms = self->time_ms;
@@ -17,7 +18,7 @@ bool decided_get_restart_if_expired (const coordinator_t *self, operation_t *ope
 bool decided_get_take_look (const coordinator_t *self, operation_t *operation, const object_t *seen,
                             const object_t *base)
 {
-    paxos_part_t *paxos = operation->paxos;
+    proposer_state_t *paxos = operation->paxos;
     if (paxos->floor == 0) {
         uint64_t next = revisions_last (base->revisions) + 1;
         paxos->awaited = ballot_promised (seen);

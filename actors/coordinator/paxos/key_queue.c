@@ -1,6 +1,8 @@
 /*  key_queue.c - see key_queue.h. */
 #include "key_queue.h"
 
+#include "proposer_state.h"
+
 #define RIVAL_US (LIMIT_RIVAL_MS * 1000ull)
 
 static key_bucket_t *s_bucket (key_queue_t *self, const operation_t *operation)
@@ -28,7 +30,7 @@ static operation_t **s_link (key_queue_t *self, const operation_t *operation)
 static void s_wake (key_queue_t *self, operation_t *operation, uint64_t now_us)
 {
     if (operation == NULL ||
-        operation->phase != (operation->op == OP_GET ? PHASE_BACKOFF : PHASE_QUEUED))
+        operation->paxos->phase != (operation->op == OP_GET ? PROPOSER_BACKOFF : PROPOSER_QUEUED))
         return;
     operation->paxos->resume_us = now_us;
     operation_wake (operation, now_us);

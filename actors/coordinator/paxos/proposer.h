@@ -1,6 +1,6 @@
 /*  proposer.h - decided gets and conditional writes: the proposer of Paxos (core/key/paxos.h).
  *
- *      QUEUED -> READ -> PREPARE -> DRY_MINT -> ACCEPT -> REPLICATE (put.h), or WRITE_BACK
+ *      QUEUED -> READ -> PREPARE -> DRY_MINT -> ACCEPT -> COMMIT (put.h), or WRITE_BACK
  *                 ^ BACKOFF <-'-------------------'
  *
  *  READ is a *look*, which suffices for most gets and refusals. They wait in WRITE_BACK unless a

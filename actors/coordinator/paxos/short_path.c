@@ -59,7 +59,7 @@ static bool s_has_steady_owners (const coordinator_t *self, const operation_t *o
 
 void short_path_try (coordinator_t *self, operation_t *operation)
 {
-    paxos_part_t *paxos = operation->paxos;
+    proposer_state_t *paxos = operation->paxos;
     attempt_state_t *home = s_home (self, operation), *peer = NULL;
     /* With another durability, a vote waits for only two flushes. */
     if (home == NULL || self->settings.durability != DURABILITY_BATCH ||
@@ -76,7 +76,7 @@ void short_path_try (coordinator_t *self, operation_t *operation)
     }
     if (peer == NULL)
         return;
-    phases_enter (operation, PHASE_SHORT_PREPARE);
+    phases_enter (operation, PROPOSER_SHORT_PREPARE);
     paxos->spared = ~(1u << peer->slot);
     paxos->resume_us = self->stepped_us + s_patience_us (self, peer->node);
 }
@@ -103,25 +103,25 @@ static short_path_outcome_t s_await (coordinator_t *self, operation_t *operation
     return SHORT_PATH_LEFT;
 }
 
-/* ---- PHASE_SHORT_PREPARE ---- */
+/* ---- PROPOSER_SHORT_PREPARE ---- */
 
 /*  Counts the peer's answer in a look, which asks the home too. */
 static short_path_outcome_t s_look (coordinator_t *self, operation_t *operation)
 {
-    paxos_part_t *paxos = operation->paxos;
+    proposer_state_t *paxos = operation->paxos;
     key_queue_note_long (&self->key_queue, operation, self->stepped_us);
     memory_budget_drop (self, operation, &paxos->sent);
     paxos->spared &= ~(1u << s_home (self, operation)->slot);
     paxos->declined = true;
-    phases_enter (operation, PHASE_READ);
+    phases_enter (operation, PROPOSER_READ);
     return SHORT_PATH_VOTES;
 }
 
-/*  Enters PHASE_SHORT_ACCEPT. `base` and `data` are those of the peer's state, `seen`. */
+/*  Enters PROPOSER_SHORT_ACCEPT. `base` and `data` are those of the peer's state, `seen`. */
 static void s_ask_home (coordinator_t *self, operation_t *operation, const object_t *seen,
                         const object_t *base, bytes_t data, effects_t *effects)
 {
-    paxos_part_t *paxos = operation->paxos;
+    proposer_state_t *paxos = operation->paxos;
     uint64_t until_us =
         self->stepped_us + HOME_FACTOR * s_patience_us (self, ring_self (self->ring));
     uint8_t slot = s_home (self, operation)->slot;
@@ -137,7 +137,7 @@ static void s_ask_home (coordinator_t *self, operation_t *operation, const objec
     paxos->vote_began_us = self->stepped_us;
     paxos->resume_us = dry->accept_until_us;
     paxos->proposed = paxos->write.doubtful = true;
-    phases_enter (operation, PHASE_SHORT_ACCEPT);
+    phases_enter (operation, PROPOSER_SHORT_ACCEPT);
     /* If a later look finds this proposal open, it must not wait for another request's commit. */
     paxos->rival = paxos->ballot;
     paxos->rival_us = 0;
@@ -182,17 +182,18 @@ static short_path_outcome_t s_advance_promise (coordinator_t *self, operation_t 
                  : s_await (self, operation, peer->node, operation->paxos->resume_us);
 }
 
-/* ---- PHASE_SHORT_ACCEPT ---- */
+/* ---- PROPOSER_SHORT_ACCEPT ---- */
 
 bool short_path_may_accept (const coordinator_t *self, const operation_t *operation)
 {
-    return operation->phase == PHASE_SHORT_ACCEPT && self->stepped_us < operation->paxos->resume_us;
+    return operation->paxos->phase == PROPOSER_SHORT_ACCEPT &&
+           self->stepped_us < operation->paxos->resume_us;
 }
 
 void short_path_take (coordinator_t *self, operation_t *operation, mint_reply_t *reply)
 {
-    paxos_part_t *paxos = operation->paxos;
-    assert (operation->phase == PHASE_SHORT_ACCEPT && paxos->proposed);
+    proposer_state_t *paxos = operation->paxos;
+    assert (paxos->phase == PROPOSER_SHORT_ACCEPT && paxos->proposed);
     paxos->resume_us = 0;
     if (reply->status != STATUS_OK) { /* An ordinary vote finds the reason, if it still holds. */
         paxos->proposed = paxos->write.doubtful = false;
@@ -207,17 +208,18 @@ void short_path_take (coordinator_t *self, operation_t *operation, mint_reply_t 
     memory_budget_keep (self, operation, &paxos->value, &value);
     votes_begin (self, operation, &commit);
     paxos->minted = true;
-    phases_enter (operation, PHASE_SHORT_DECIDE);
+    phases_enter (operation, PROPOSER_SHORT_DECIDE);
     paxos->vote_began_us = self->stepped_us;
     s_home (self, operation)->result = RESULT_ABSENT; /* It has accepted, and shows no state. */
 }
 
-/* ---- PHASE_SHORT_DECIDE ---- */
+/* ---- PROPOSER_SHORT_DECIDE ---- */
 
 unsigned short_path_stored (const operation_t *operation)
 {
     unsigned slots = 0;
-    for (size_t i = 0; operation->phase == PHASE_SHORT_DECIDE && i < operation->quorum.count; i++)
+    for (size_t i = 0;
+         operation->paxos->phase == PROPOSER_SHORT_DECIDE && i < operation->quorum.count; i++)
         if (operation->quorum.items[i].result == RESULT_FOUND)
             slots |= 1u << operation->quorum.items[i].slot;
     return slots;
@@ -239,22 +241,22 @@ static short_path_outcome_t s_advance_decision (coordinator_t *self, operation_t
 short_path_outcome_t short_path_advance (coordinator_t *self, operation_t *operation,
                                          effects_t *effects)
 {
-    if (operation->phase == PHASE_SHORT_PREPARE)
+    if (operation->paxos->phase == PROPOSER_SHORT_PREPARE)
         return s_advance_promise (self, operation, effects);
-    if (operation->phase == PHASE_SHORT_DECIDE)
+    if (operation->paxos->phase == PROPOSER_SHORT_DECIDE)
         return s_advance_decision (self, operation);
-    assert (operation->phase == PHASE_SHORT_ACCEPT);
+    assert (operation->paxos->phase == PROPOSER_SHORT_ACCEPT);
     uint64_t until_us = operation->paxos->resume_us;
     return until_us == 0 ? s_leave (self, operation)
                          : s_await (self, operation, ring_self (self->ring), until_us);
 }
 
-/* ---- PHASE_REPLICATE ---- */
+/* ---- PROPOSER_COMMIT ---- */
 
 void short_path_commit (coordinator_t *self, operation_t *operation, unsigned stored,
                         effects_t *effects)
 {
-    assert (operation->phase == PHASE_REPLICATE);
+    assert (operation->paxos->phase == PROPOSER_COMMIT);
     unsigned count = 0;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *peer = &operation->quorum.items[i];

@@ -7,7 +7,7 @@
  *      SHORT_PREPARE  One peer promises, and shows its state.
  *      SHORT_ACCEPT   If the home has the same state, it promises, applies the write, and accepts.
  *      SHORT_DECIDE   Each peer that accepts makes a majority with the home, so it stores data.
- *      REPLICATE      With both peers, the client gets `ok`. The home's commit needs no flush.
+ *      COMMIT         With both peers, the client gets `ok`. The home's commit needs no flush.
  *
  *  A peer that finds another tag or an open ballot answers as to a look. After that, or anything
  *  else that is unexpected, the write goes on with ordinary votes. See also
@@ -24,15 +24,15 @@ typedef enum {
     SHORT_PATH_LEFT,  /* The caller begins a promise with a higher ballot. */
 } short_path_outcome_t;
 
-/*  Turns the new promise of a write's first try into PHASE_SHORT_PREPARE, if that is likely to pay.
- *  It needs three ready owners with similar disks, `durability = batch`, and no regions. */
+/*  Turns the new promise of a write's first try into PROPOSER_SHORT_PREPARE, if that is likely to
+ *  pay. It needs three ready owners with similar disks, `durability = batch`, and no regions. */
 void short_path_try (coordinator_t *self, operation_t *operation);
 
 /*  Call it after each event in one of the three phases. */
 short_path_outcome_t short_path_advance (coordinator_t *self, operation_t *operation,
                                          effects_t *effects);
 
-/*  Takes the home's answer in PHASE_SHORT_ACCEPT. */
+/*  Takes the home's answer in PROPOSER_SHORT_ACCEPT. */
 void short_path_take (coordinator_t *self, operation_t *operation, mint_reply_t *reply);
 
 /*  Returns true while the home may still accept the write. The client must get no answer then,
@@ -41,7 +41,7 @@ bool short_path_may_accept (const coordinator_t *self, const operation_t *operat
 
 /*  Returns the slots that have stored a chosen write as data, a bit each; 0 in an ordinary vote. */
 unsigned short_path_stored (const operation_t *operation);
-/*  Counts the slots of short_path_stored in the new PHASE_REPLICATE. With both peers, it sends the
+/*  Counts the slots of short_path_stored in the new PROPOSER_COMMIT. With both peers, it sends the
  *  home's commit, and sets `at_peers`: the operation is over with its reply. */
 void short_path_commit (coordinator_t *self, operation_t *operation, unsigned stored,
                         effects_t *effects);

@@ -79,10 +79,10 @@ void votes_begin_write_back (coordinator_t *self, operation_t *operation, bytes_
 void votes_note_end (coordinator_t *self, const operation_t *operation)
 {
     uint64_t took_us = self->stepped_us - operation->paxos->vote_began_us;
-    if (operation->phase == PHASE_WRITE_BACK) /* It may have waited for no flush. */
+    if (operation->paxos->phase == PROPOSER_WRITE_BACK) /* It may have waited for no flush. */
         return;
     hedge_note (&self->vote_hedge, took_us);
-    if (operation->phase == PHASE_READ)
+    if (operation->paxos->phase == PROPOSER_READ)
         return;
     uint64_t max_us = 2 * self->vote_us + RISE_US;
     if (took_us > self->vote_us)
@@ -162,7 +162,7 @@ static uint64_t s_last_revision (bytes_t state)
 bool votes_show_stored (const coordinator_t *self, const operation_t *operation,
                         const object_t *seen)
 {
-    assert (operation->phase == PHASE_READ || operation->phase == PHASE_PREPARE);
+    assert (phases_is_reading (operation));
     uint64_t revision = revisions_last (seen->revisions);
     if (revision == 0 || (s_are_equal (operation) && catch_up_found (operation).size == 0))
         return true;
@@ -226,7 +226,7 @@ void votes_spare (coordinator_t *self, operation_t *operation)
 static void s_hedge (coordinator_t *self, const vote_rule_t *rule, operation_t *operation,
                      uint64_t now_us)
 {
-    paxos_part_t *paxos = operation->paxos;
+    proposer_state_t *paxos = operation->paxos;
     if (now_us < paxos->hedge_us && s_is_quorum (rule, operation, QUORUM_READ | QUORUM_PENDING)) {
         operation_wake (operation, paxos->hedge_us);
         return;
@@ -255,22 +255,22 @@ static void s_resolve (coordinator_t *self, operation_t *operation)
 void votes_ask (coordinator_t *self, operation_t *operation, attempt_state_t *owner,
                 uint64_t now_us, effects_t *effects)
 {
-    const paxos_part_t *paxos = operation->paxos;
+    const proposer_state_t *paxos = operation->paxos;
     assert (phases_is_voting (operation));
     assert (!owner->hint && owner->result == RESULT_PENDING && !(paxos->spared >> owner->slot & 1));
     message_t *message =
         attempts_replicate (self, operation, owner->node, owner->slot, paxos->sent, now_us);
-    message->replicate.vote = operation->phase != PHASE_WRITE_BACK;
+    message->replicate.vote = paxos->phase != PROPOSER_WRITE_BACK;
     attempts_set_deadline (self, operation, owner->node, &message->replicate.until_ms,
                            &message->replicate.until_nonce);
     fence_fill (self, operation, &message->replicate.versions);
-    if (operation->phase == PHASE_SHORT_PREPARE) {
+    if (paxos->phase == PROPOSER_SHORT_PREPARE) {
         message->replicate.step = SHORT_PROMISE;
         message->replicate.if_revision = paxos->write.tag.revision;
         message->replicate.if_digest = paxos->write.merges ? 0 : paxos->write.tag.digest;
-    } else if (operation->phase == PHASE_SHORT_DECIDE)
+    } else if (paxos->phase == PROPOSER_SHORT_DECIDE)
         message->replicate.step = SHORT_DECIDE;
-    else if (operation->phase == PHASE_READ || operation->phase == PHASE_PREPARE)
+    else if (phases_is_reading (operation))
         message->replicate.digest = digests_ask (operation, owner);
     else if (paxos->patch.size > 0)
         attempts_use_patch (self, owner, paxos->patch, &message->replicate);
@@ -284,11 +284,11 @@ void votes_ask (coordinator_t *self, operation_t *operation, attempt_state_t *ow
 votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
                                effects_t *effects)
 {
-    assert (phases_is_voting (operation) && operation->phase != PHASE_SHORT_PREPARE);
+    assert (phases_is_voting (operation) && operation->paxos->phase != PROPOSER_SHORT_PREPARE);
     vote_rule_t rule = s_rule (self, operation);
     s_resolve (self, operation);
     if (s_is_complete (self, &rule, operation)) {
-        bool reads = operation->phase == PHASE_READ || operation->phase == PHASE_PREPARE;
+        bool reads = phases_is_reading (operation);
         bool waits =
             reads && catch_up_search (self, operation, s_slots (operation, QUORUM_READ), effects);
         return waits ? VOTES_AWAITED : VOTES_ENOUGH;
@@ -329,7 +329,7 @@ void votes_take (coordinator_t *self, operation_t *operation, message_t *message
     if (stored && !fence_counts (operation, owner, reply->version))
         return;
     /* A put that a full disk would refuse ends at its promise, so its outcome is certain. */
-    bool full = reply->status == STATUS_READ_ONLY && operation->phase == PHASE_PREPARE &&
+    bool full = reply->status == STATUS_READ_ONLY && operation->paxos->phase == PROPOSER_PREPARE &&
                 operation->op == OP_PUT && !operation->paxos->write.doubtful;
     owner->status = (status_t) reply->status;
     owner->result = RESULT_REFUSED;
@@ -344,9 +344,9 @@ void votes_take (coordinator_t *self, operation_t *operation, message_t *message
     /* The size explains why this node was late. Without it, the next large state would travel. */
     if (reply->state.size >= SLOW_BYTES && self->late_voter == ring_self (self->ring))
         self->late_voter = 0;
-    if (operation->phase == PHASE_SHORT_DECIDE)
+    if (operation->paxos->phase == PROPOSER_SHORT_DECIDE)
         attempts_learn (self, owner, PEER_HEALTH_FLUSH, message);
-    bool has_state = reply->state.size > 0 || operation->phase == PHASE_WRITE_BACK;
+    bool has_state = reply->state.size > 0 || operation->paxos->phase == PROPOSER_WRITE_BACK;
     owner->result = has_state ? RESULT_FOUND : RESULT_ABSENT;
     bytes_t state = message_keep (message, &reply->state);
     memory_budget_keep (self, operation, &operation->states[owner - operation->quorum.items],

@@ -23,8 +23,9 @@ typedef enum {
 /*  Begins a vote, and takes the state. With an empty state the owners only show their own. */
 void votes_begin (coordinator_t *self, operation_t *operation, bytes_t *state);
 
-/*  Begins the vote of PHASE_WRITE_BACK, and takes the state. The owners store it like a commit, and
- *  only acknowledge it. An owner that has shown this very state in the last vote is not asked. */
+/*  Begins the vote of PROPOSER_WRITE_BACK, and takes the state. The owners store it like a commit,
+ *  and only acknowledge it. An owner that has shown this very state in the last vote is not
+ *  asked. */
 void votes_begin_write_back (coordinator_t *self, operation_t *operation, bytes_t *state);
 
 /*  Returns true if the owners that have shown the last revision of `seen` as data are a quorum, and

@@ -3,6 +3,7 @@
 #include "coordinator_rig.h"
 
 #include "core/capabilities.h"
+#include "core/key/paxos.h"
 #include "messages/patch.h"
 
 static void s_learn (rig_t *rig)

@@ -4,6 +4,7 @@
 #include "coordinator_rig.h"
 
 #include "core/capabilities.h"
+#include "core/key/paxos.h"
 
 #define FLUSH_US 2000u
 
