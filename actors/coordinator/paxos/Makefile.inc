@@ -2,7 +2,6 @@
 
 libcore_a_SOURCES += \
 	%D%/condition.c %D%/condition.h \
-	%D%/decided_get.c %D%/decided_get.h \
 	%D%/key_queue.c %D%/key_queue.h \
 	%D%/lease_queue.c %D%/lease_queue.h \
 	%D%/leases.c %D%/leases.h \
