@@ -11,7 +11,6 @@ libcore_a_SOURCES += \
 	%D%/plan_state.h \
 	%D%/plan_votes.c \
 	%D%/plan_warnings.c \
-	%D%/purge_report.c %D%/purge_report.h \
 	%D%/report.c %D%/report.h \
 	%D%/ring_survey.c %D%/ring_survey.h \
 	%D%/slow_member.c %D%/slow_member.h \

@@ -9,8 +9,8 @@
 #include "messages/certificate.h"
 #include "messages/memory.h"
 #include "messages/pack.h"
+#include "messages/purge_cause.h"
 #include "actors/coordinator/permission.h"
-#include "purge_report.h"
 #include "actors/coordinator/reply.h"
 #include "crowding.h"
 #include "lag.h"
@@ -384,6 +384,27 @@ static void s_shared_settings (const coordinator_t *self, status_reply_t *status
 
 #define OVERLAP_US 2500000u /* One report may be lost. */
 
+/*  Fills in `expiry_waits` and `purge_overdue` (replica/purge/overdue.h), with its cause. */
+static void s_purges (const coordinator_t *self, status_reply_t *status)
+{
+    const store_stats_reply_t *stats = &self->store_stats;
+    /* The replica names that member until its next pass. */
+    bool is_back = self->ring != NULL && ring_reachable (self->ring, stats->expiry_waits);
+    GIVE (status_reply, status, expiry_waits,
+          reply_node_name (self, is_back ? 0 : stats->expiry_waits));
+    GIVE (status_reply, status, purge_overdue, stats->purge_overdue);
+    if (stats->purge_overdue == 0 || stats->purge_cause >= PURGE_CAUSES)
+        return;
+    /* The replica does not know of a pause. */
+    bool paused = self->allowance.anti_entropy_paused && stats->purge_cause < PURGE_CAUSE_PAUSED;
+    purge_cause_t cause = paused ? PURGE_CAUSE_PAUSED : (purge_cause_t) stats->purge_cause;
+    GIVE (status_reply, status, purge_cause, bytes_text (purge_cause_name (cause)));
+    if (!paused && stats->purge_member != 0)
+        GIVE (status_reply, status, purge_member, reply_node_name (self, stats->purge_member));
+    if (stats->disk_lasts > 0)
+        GIVE (status_reply, status, disk_lasts, stats->disk_lasts);
+}
+
 void report_take_overlap (coordinator_t *self, const event_t *event)
 {
     bytes_t text = event->message->overlap_report.text;
@@ -424,7 +445,7 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
     follower_list_report_gateways (&self->followers, now_us, &status);
     if (operation->asker != 0) /* Another member has forwarded the request otherwise. */
         GIVE (status_reply, &status, user, operation->asker);
-    purge_report_fill (self, &status);
+    s_purges (self, &status);
     if (self->ring == NULL && self->obstacle[0] != '\0')
         GIVE (status_reply, &status, obstacle, bytes_text (self->obstacle));
     GIVE (status_reply, &status, second_cluster,
