@@ -23,6 +23,14 @@ static inline const char *policy_name (unsigned policy)
     return policy == POLICY_SIBLINGS ? "siblings" : "last-write-wins";
 }
 
+/*  A durability as store/durability names it. */
+static inline const char *durability_name (durability_t durability)
+{
+    if (durability == DURABILITY_NONE)
+        return "none";
+    return durability == DURABILITY_BATCH ? "batch" : "periodic";
+}
+
 /*  cluster/bootstrap: when a node with an empty folder founds a cluster. */
 typedef enum {
     BOOTSTRAP_TIMEOUT,   /* if no seed reports one in time */

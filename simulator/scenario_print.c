@@ -23,7 +23,6 @@ void scenario_print (const scenario_t *self)
 #define PLOT(upper, lower) #lower,
     static const char *const plots[] = {PLOTS (PLOT)};
 #undef PLOT
-    static const char *const durabilities[] = {"batch", "periodic", "none"};
     const settings_t *settings = &self->settings;
     printf (
         "%u nodes, %u zones, seeds %s, started within %.2f s, %u partitions, n=%u r=%u w=%u, %s, "
@@ -32,7 +31,7 @@ void scenario_print (const scenario_t *self)
         " s%s%s%s%s%s%s%s%s; split for %.2f s; faults (%.2f s before the load):",
         self->nodes_count, self->zones_count, seedings[self->seeding], self->start_us / 1e6,
         settings->partitions, settings->n, settings->r, settings->w,
-        durabilities[settings->durability], settings->timeout_ms, self->clients_count,
+        durability_name (settings->durability), settings->timeout_ms, self->clients_count,
         self->keys_count, self->ops_count, settings->siblings_count, settings->in_flight_count,
         settings->hints_bytes, settings->repair_s, settings->grace_s,
         settings->policy == POLICY_SIBLINGS ? "" : ", last write wins",

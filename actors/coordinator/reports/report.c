@@ -369,11 +369,9 @@ static void s_serve (coordinator_t *self, status_reply_t *status, label_t *pause
 /*  The further settings that `cartwheeld --join` needs, or that `cartwheel status` compares. */
 static void s_shared_settings (const coordinator_t *self, status_reply_t *status)
 {
-    static const char *const durabilities[] = {[DURABILITY_BATCH] = "batch",
-                                               [DURABILITY_PERIODIC] = "periodic",
-                                               [DURABILITY_NONE] = "none"};
+    const char *durability = durability_name (self->settings.durability);
     GIVE (status_reply, status, durability,
-          bytes_text (self->volatile_store ? "memory" : durabilities[self->settings.durability]));
+          bytes_text (self->volatile_store ? "memory" : durability));
     GIVE (status_reply, status, policy, bytes_text (policy_name (self->settings.policy)));
     GIVE (status_reply, status, value_limit, self->settings.value_bytes);
     GIVE (status_reply, status, siblings_limit, self->settings.siblings_count);
