@@ -3,10 +3,24 @@
 
 #include <assert.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "admin.h"
 #include "answer.h"
+#include "client.h"
+#include "client/dispatch/dispatcher.h"
 #include "messages/memory.h"
+
+#define MALFORMED "the reply is malformed: it is no list of keys"
+#define QUICK_SHARE 8u /* Pages are quick if they come within this share of the time-out. */
+
+/*  The request for a page of a partition, and its reply. */
+struct key_ask {
+    dispatch_t job; /* It must be the first member. */
+    request_t request;
+    cw_status_t status;
+    bytes_t reply; /* owned; or else the message of the failure */
+};
 
 void cw_page_clear (cw_page_t *page)
 {
@@ -77,7 +91,7 @@ cw_status_t key_pager_next (key_pager_t *self, cw_client_t *client, cw_page_t *p
     const request_t request = key_pager_request (self);
     cw_status_t status = admin_ask (client, "keys", &request, &reply);
     if (status == CW_OK && key_pager_take (self, bytes_view (reply.data, reply.size), &next)) {
-        status = call_fail (client, CW_INTERNAL, "the reply is malformed: it is no list of keys");
+        status = call_fail (client, CW_INTERNAL, MALFORMED);
         cw_reply_clear (&reply);
     }
     cw_page_clear (page); /* This comes last, because the cursor may point into the page. */
@@ -85,6 +99,69 @@ cw_status_t key_pager_next (key_pager_t *self, cw_client_t *client, cw_page_t *p
     page->reply = (cw_bytes_t){reply.data, reply.size};
     return status;
 }
+
+/* ---- several partitions at once ---- */
+
+static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared)
+{
+    (void) argument;
+    prepared->call = (call_t){.request = ((struct key_ask *) job)->request};
+}
+
+void key_prefetch_clear (key_prefetch_t *self)
+{
+    for (size_t i = 0; i < self->count; i++)
+        bytes_clear (&self->asks[i].reply);
+    free (self->asks);
+    *self = (key_prefetch_t){0};
+}
+
+void key_pager_prefetch (const key_pager_t *self, cw_client_t *client, key_prefetch_t *prefetch,
+                         size_t count)
+{
+    assert (self->after.size == 0 && count <= KEY_PREFETCH_COUNT);
+    key_prefetch_clear (prefetch);
+    prefetch->asks = memory_new (count, sizeof *prefetch->asks);
+    dispatcher_t *dispatcher =
+        dispatcher_new (client, &(dispatcher_options_t){.prepare = s_prepare});
+    dispatcher_cork (dispatcher, true);
+    for (key_pager_t pager = *self; prefetch->count < count; pager.partition++) {
+        struct key_ask *ask = &prefetch->asks[prefetch->count++];
+        ask->job.timeout_ms = (uint32_t) client->timeout_ms;
+        ask->request = key_pager_request (&pager);
+        dispatcher_start (dispatcher, &ask->job);
+    }
+    dispatcher_cork (dispatcher, false);
+    while (dispatcher_pending (dispatcher) > 0) {
+        dispatch_outcome_t outcome;
+        struct key_ask *ask = (struct key_ask *) dispatcher_next (dispatcher, &outcome);
+        if (!ask) {
+            dispatcher_wait (dispatcher, UINT64_MAX);
+            continue;
+        }
+        bytes_t reply = outcome.status == CW_OK ? outcome.reply : bytes_text (outcome.message);
+        ask->status = outcome.status;
+        ask->reply = bytes_copy (reply.data, reply.size);
+    }
+    dispatcher_destroy (&dispatcher);
+}
+
+cw_status_t key_pager_next_from (key_pager_t *self, cw_client_t *client, key_prefetch_t *prefetch,
+                                 cw_page_t *page)
+{
+    if (prefetch->taken == prefetch->count || self->after.size > 0)
+        return key_pager_next (self, client, page);
+    const struct key_ask *ask = &prefetch->asks[prefetch->taken++];
+    cw_page_clear (page);
+    if (ask->status != CW_OK)
+        return call_fail (client, ask->status, "%.*s", (int) ask->reply.size,
+                          (const char *) ask->reply.data);
+    if (key_pager_take (self, ask->reply, page))
+        return call_fail (client, CW_INTERNAL, MALFORMED);
+    return CW_OK;
+}
+
+/* ---- the public calls ---- */
 
 cw_status_t cw_keys_with_prefix (cw_client_t *self, uint32_t partition, cw_bytes_t prefix,
                                  cw_bytes_t after, unsigned limit, cw_page_t *page)
@@ -103,20 +180,45 @@ cw_status_t cw_keys (cw_client_t *self, uint32_t partition, cw_bytes_t after, un
     return cw_keys_with_prefix (self, partition, (cw_bytes_t){0}, after, limit, page);
 }
 
+/*  Returns how many partitions to ask at once, after the last ones have taken this time. In a large
+ *  store a page is slow, and many of them would time out behind each other. */
+static size_t s_next_width (const cw_client_t *client, size_t width, uint64_t took_ms)
+{
+    bool quick = took_ms <= (uint64_t) client->timeout_ms / QUICK_SHARE;
+    return quick ? MIN (2 * width, KEY_PREFETCH_COUNT) : MAX (width / 2, 1);
+}
+
 cw_status_t cw_each_key (cw_client_t *self, const void *prefix, size_t prefix_size,
                          cw_visit_t *visit, void *argument)
 {
     assert (self && (prefix || prefix_size == 0) && visit);
     key_pager_t pager = {.prefix = bytes_view (prefix, prefix_size)};
+    key_prefetch_t prefetch = {0};
     cw_page_t page = {0};
     uint32_t partitions = 0;
+    size_t width = 1;
     cw_status_t status = key_pager_count (self, &partitions);
     for (bool wanted = true; wanted && status == CW_OK && pager.partition < partitions;) {
-        status = key_pager_next (&pager, self, &page);
+        uint64_t began_ms = clock_now_ms ();
+        bool asks = prefetch.taken == prefetch.count && pager.after.size == 0;
+        if (asks && width > 1)
+            key_pager_prefetch (&pager, self, &prefetch, MIN (width, partitions - pager.partition));
+        bool prefetched = prefetch.taken < prefetch.count && pager.after.size == 0;
+        status = key_pager_next_from (&pager, self, &prefetch, &page);
+        if (asks)
+            width = s_next_width (self, width, clock_now_ms () - began_ms);
+        if (status != CW_OK && prefetched) { /* The other requests may have been the cause. */
+            key_prefetch_clear (&prefetch);
+            width = 1;
+            status = CW_OK;
+        }
         for (size_t i = 0; i < page.count && wanted; i++)
             wanted = visit (argument, page.keys[i].data, page.keys[i].size) == 0;
     }
+    if (status == CW_OK)
+        self->error[0] = 0;
     cw_page_clear (&page);
+    key_prefetch_clear (&prefetch);
     bytes_clear (&pager.after);
     return status;
 }

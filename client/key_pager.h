@@ -13,10 +13,28 @@ typedef struct {
     bytes_t after;      /* the cursor, which the caller frees after the listing */
 } key_pager_t;
 
+#define KEY_PREFETCH_COUNT 32u /* max partitions that are asked at once */
+
+/*  The first pages of consecutive partitions, which were asked for at once. Initialise with {0}. */
+typedef struct {
+    struct key_ask *asks;
+    size_t count, taken; /* Those from `taken` on are the pager's next ones. */
+} key_prefetch_t;
+
 /*  Asks for the number of partitions, unless `partitions` has it already. */
 cw_status_t key_pager_count (cw_client_t *client, uint32_t *partitions);
 /*  Waits for the next page, which replaces `page`. */
 cw_status_t key_pager_next (key_pager_t *self, cw_client_t *client, cw_page_t *page);
+
+/*  Waits for the first pages of `count` partitions, from the pager's on. They replace what
+ *  `prefetch` had. The pager must be at the beginning of a partition. */
+void key_pager_prefetch (const key_pager_t *self, cw_client_t *client, key_prefetch_t *prefetch,
+                         size_t count);
+/*  Works like key_pager_next, but takes a partition's first page, or its failure, from `prefetch`
+ *  while that lasts. Such a page is valid until `prefetch` is replaced or cleared. */
+cw_status_t key_pager_next_from (key_pager_t *self, cw_client_t *client, key_prefetch_t *prefetch,
+                                 cw_page_t *page);
+void key_prefetch_clear (key_prefetch_t *self);
 
 /*  Returns the request for the next page. This function and the next one are the steps of
  *  key_pager_next, for a caller that sends the request itself. */

@@ -192,6 +192,33 @@ Test (short, a_refused_prefix_is_not_left_out)
     server_destroy (&server);
 }
 
+static int s_count_key (void *count, const void *key, size_t key_size)
+{
+    (void) key, (void) key_size;
+    ++*(size_t *) count;
+    return 0;
+}
+
+/*  Each partition has two keys and two pages. The second and third are asked for together. */
+Test (short, a_listing_asks_again_for_a_page_that_has_failed_beside_others)
+{
+    server_t *server = server_new (STEPS (STEP_OK, STEP_OK, STEP_OK, STEP_FORBIDDEN));
+    ring_reply_t ring = {0};
+    GIVE (ring_reply, &ring, status, bytes_text ("ok"));
+    GIVE (ring_reply, &ring, partitions, 8);
+    atomic_store (&server->ring, &ring);
+    cw_client_t *client = cw_new (server->endpoint, 3600000);
+    size_t count = 0;
+    cr_expect_eq (cw_each_key (client, "", 0, s_count_key, &count), CW_OK, "%s", cw_error (client));
+    cr_expect_eq (count, 2 * 8);
+    cr_expect_str_empty (cw_error (client));
+    cw_destroy (&client);
+    server_stop (server);
+    cr_expect_eq (server->count, 2 * 8 + 1);
+    cr_expect (server->requests[3].partition == 2 && server->requests[5].partition == 2);
+    server_destroy (&server);
+}
+
 Test (short, an_empty_field_is_not_taken_for_the_own_value)
 {
     server_t *server = server_new (STEPS (STEP_OK));

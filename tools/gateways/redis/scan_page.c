@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "client/dispatch/dispatcher.h"
 #include "client/key_pager.h"
 #include "core/hash.h"
 #include "core/sealed_key.h"
@@ -19,82 +18,9 @@
 #define SMALL_PAGE_MS 500u     /* the same in a small store, so that one page can show all of it */
 #define ASKED_COUNT 1000u      /* keys of one request */
 #define SMALL_COUNT 500u       /* max keys in a partition of a small store */
-#define AHEAD_COUNT 32u        /* max partitions that are asked at once */
-#define AHEAD_KEYS_COUNT 4000u /* max keys that those are expected to have */
-
-/*  The request for a page of a partition, and its reply. */
-typedef struct {
-    dispatch_t job; /* It must be the first member. */
-    request_t request;
-    cw_status_t status;
-    bytes_t reply; /* owned; or else the message of the failure */
-} ask_t;
-
-/*  The pages that were asked for at once. Those from `taken` on are the walk's next ones. */
-typedef struct {
-    ask_t asks[AHEAD_COUNT];
-    size_t count, taken;
-} prefetch_t;
+#define AHEAD_KEYS_COUNT 4000u /* max keys that the partitions of a prefetch should have */
 
 /* ---- asking ahead ---- */
-
-static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared)
-{
-    (void) argument;
-    prepared->call = (call_t){.request = ((ask_t *) job)->request};
-}
-
-static void s_clear_prefetch (prefetch_t *prefetch)
-{
-    while (prefetch->count > 0)
-        bytes_clear (&prefetch->asks[--prefetch->count].reply);
-    prefetch->taken = 0;
-}
-
-/*  Waits for the first pages of so many partitions, from the pager's on. */
-static void s_ask_ahead (prefetch_t *prefetch, cw_client_t *client, key_pager_t pager, size_t count)
-{
-    dispatcher_t *dispatcher =
-        dispatcher_new (client, &(dispatcher_options_t){.prepare = s_prepare});
-    uint64_t now_ms = clock_now_ms (), timeout_ms = call_deadline_ms (client, 0) - now_ms;
-    s_clear_prefetch (prefetch);
-    dispatcher_cork (dispatcher, true);
-    for (; prefetch->count < count; pager.partition++) {
-        ask_t *ask = &prefetch->asks[prefetch->count++];
-        *ask =
-            (ask_t){.job.timeout_ms = (uint32_t) timeout_ms, .request = key_pager_request (&pager)};
-        dispatcher_start (dispatcher, &ask->job);
-    }
-    dispatcher_cork (dispatcher, false);
-    while (dispatcher_pending (dispatcher) > 0) {
-        dispatch_outcome_t outcome;
-        ask_t *ask = (ask_t *) dispatcher_next (dispatcher, &outcome);
-        if (!ask) {
-            dispatcher_wait (dispatcher, UINT64_MAX);
-            continue;
-        }
-        bytes_t reply = outcome.status == CW_OK ? outcome.reply : bytes_text (outcome.message);
-        ask->status = outcome.status;
-        ask->reply = bytes_copy (reply.data, reply.size);
-    }
-    dispatcher_destroy (&dispatcher);
-}
-
-/*  Works like key_pager_next, but takes a partition's first page from the prefetched ones. */
-static cw_status_t s_next (prefetch_t *prefetch, cw_client_t *client, key_pager_t *pager,
-                           cw_page_t *page)
-{
-    if (prefetch->taken == prefetch->count || pager->after.size > 0)
-        return key_pager_next (pager, client, page);
-    const ask_t *ask = &prefetch->asks[prefetch->taken++];
-    cw_page_clear (page);
-    if (ask->status != CW_OK)
-        return call_fail (client, ask->status, "%.*s", (int) ask->reply.size,
-                          (const char *) ask->reply.data);
-    if (key_pager_take (pager, ask->reply, page))
-        return call_fail (client, CW_INTERNAL, "the reply is malformed: it is no list of keys");
-    return CW_OK;
-}
 
 /*  A reply with a prefix does not tell how many keys the nodes have looked at. So this lists the
  *  beginning of a partition without one. */
@@ -111,8 +37,8 @@ static cw_status_t s_learn_width (scan_page_t *self, cw_client_t *client, uint32
 static size_t s_count_needed (const scan_page_t *self, uint32_t next, uint32_t walked)
 {
     size_t room = self->wanted - MIN (self->count, self->wanted);
-    size_t needed = self->count > 0 ? room * walked / self->count : AHEAD_COUNT;
-    return MIN (needed, MIN (AHEAD_COUNT, self->partitions - next));
+    size_t needed = self->count > 0 ? room * walked / self->count : KEY_PREFETCH_COUNT;
+    return MIN (needed, MIN (KEY_PREFETCH_COUNT, self->partitions - next));
 }
 
 /* ---- the walk ---- */
@@ -189,7 +115,7 @@ static uint64_t s_until_ms (const scan_page_t *self, uint64_t began_ms)
 }
 
 /*  Takes a page that has begun, and has used up its prefetch. Returns false if it ends here. */
-static bool s_go_on (scan_page_t *self, cw_client_t *client, prefetch_t *prefetch,
+static bool s_go_on (scan_page_t *self, cw_client_t *client, key_prefetch_t *prefetch,
                      const key_pager_t *pager, uint64_t began_ms)
 {
     uint32_t first =
@@ -202,7 +128,7 @@ static bool s_go_on (scan_page_t *self, cw_client_t *client, prefetch_t *prefetc
     if (self->status != CW_OK || clock_now_ms () >= s_until_ms (self, began_ms))
         return false;
     if (needed > 1 && self->width > 1)
-        s_ask_ahead (prefetch, client, *pager, MIN (needed, self->width));
+        key_pager_prefetch (pager, client, prefetch, MIN (needed, self->width));
     return true;
 }
 
@@ -212,7 +138,7 @@ static void s_walk (scan_page_t *self, cw_client_t *client)
     bytes_t prefix = redis_layout_prefix (room, self->database, pattern_prefix (self->pattern));
     uint64_t width = SCAN_PAGE_CURSORS_COUNT / self->partitions, first = self->cursor;
     uint64_t began_ms = clock_now_ms ();
-    prefetch_t prefetch = {0};
+    key_prefetch_t prefetch = {0};
     key_pager_t pager = {prefix, first << DROPPED_BITS, .partition = (uint32_t) (first / width)};
     cw_page_t listed = {0};
     pattern_t pattern;
@@ -223,7 +149,7 @@ static void s_walk (scan_page_t *self, cw_client_t *client)
         if (self->cursor != first && prefetch.taken == prefetch.count &&
             !s_go_on (self, client, &prefetch, &pager, began_ms))
             break;
-        self->status = s_next (&prefetch, client, &pager, &listed);
+        self->status = key_pager_next_from (&pager, client, &prefetch, &listed);
         if (self->status != CW_OK ||
             s_take (self, client, &pattern, &listed, s_until_ms (self, began_ms)))
             break;
@@ -233,7 +159,7 @@ static void s_walk (scan_page_t *self, cw_client_t *client)
     pattern_clear (&pattern);
     bytes_clear (&pager.after);
     cw_page_clear (&listed);
-    s_clear_prefetch (&prefetch);
+    key_prefetch_clear (&prefetch);
     while (s_ends_at (self, self->cursor)) /* the next page has it */
         bytes_clear (&self->keys[--self->count]);
     if (self->cursor >= SCAN_PAGE_CURSORS_COUNT)
