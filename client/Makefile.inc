@@ -19,7 +19,7 @@ libclient_a_SOURCES = \
 	%D%/process.c %D%/process.h \
 	%D%/result.c \
 	%D%/sets.c \
-	%D%/short.c \
+	%D%/short.c %D%/short.h \
 	%D%/single.c %D%/single.h \
 	%D%/update.c
 EXTRA_DIST += \

@@ -442,7 +442,9 @@ typedef struct {
 cw_status_t cw_write (cw_client_t *self, const void *key, size_t key_size,
                       const cw_change_t *changes, size_t count, const cw_options_t *options,
                       const cw_write_options_t *with, cw_result_t *result);
-/*  Like cw_write, but reads the whole key first, and writes over that as cw_set_with does. */
+/*  Like cw_write, but reads the key's context first, and writes over that as cw_set_with does. The
+ *  read downloads no other field. Pass no `result` unless you need it: its context covers the whole
+ *  key, and so grows with the key's counters. */
 cw_status_t cw_set_fields (cw_client_t *self, const void *key, size_t key_size,
                            const cw_change_t *changes, size_t count, const cw_options_t *options,
                            const cw_write_options_t *with, cw_result_t *result);
@@ -498,8 +500,8 @@ cw_status_t cw_set_with (cw_client_t *self, const void *key, size_t key_size, co
  *  Returns CW_NOT_FOUND if the key was empty, and CW_UNAVAILABLE if none of its owners answers. */
 cw_status_t cw_remove_key (cw_client_t *self, const void *key, size_t key_size);
 
-/*  Returns CW_OK if the key has a value, a field or a count, and CW_NOT_FOUND if not. It costs a
- *  get of the whole key, and fails like one. */
+/*  Returns CW_OK if the key has a value, a field or a count, and CW_NOT_FOUND if not. It fails
+ *  like a get, but downloads no value. */
 cw_status_t cw_exists (cw_client_t *self, const void *key, size_t key_size);
 
 /*  Like cw_remove_key and cw_exists, for one field. Its name has 1 .. 255 bytes. */

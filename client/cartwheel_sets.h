@@ -2,8 +2,8 @@
  *
  *  A member is a field, and has two spellings. Native clients store it under its own name, with an
  *  empty value: add one with cw_put_with or cw_write. The Redis gateway puts the bytes FF 's'
- *  before the name. These calls know both. Each costs a get of the whole key, and returns
- *  CW_UNAVAILABLE if none of its owners answers.
+ *  before the name. These calls know both. Only cw_each_member downloads the whole set. Each
+ *  returns CW_UNAVAILABLE if none of the key's owners answers.
  */
 #ifndef CARTWHEEL_CLIENT_SETS_H
 #define CARTWHEEL_CLIENT_SETS_H

@@ -139,6 +139,15 @@ void data_request_add_options (data_request_t *self, const cw_call_options_t *mo
         request->has &= ~CODEC_BIT (request, context);
 }
 
+void data_request_select (data_request_t *self, key_name_list_t names, bool narrow)
+{
+    request_t *request = &self->call.request;
+    OMIT (request, request, fields);
+    GIVE (request, request, only, names);
+    if (narrow)
+        GIVE (request, request, limit, 1);
+}
+
 /* ---- the reply ---- */
 
 static cw_bytes_t *s_values (const value_list_t *list)

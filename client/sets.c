@@ -21,15 +21,14 @@ static bytes_t s_member (const cw_field_t *field)
     return bytes_view (name.data + skipped, name.size - skipped);
 }
 
-/*  Returns CW_OK if the key has fields. The caller clears the set in any case. */
-static cw_status_t s_read (cw_client_t *self, cw_call_t get, set_t *set)
+/*  Returns the status of the read that has filled the set: CW_OK only if that has shown fields. */
+static cw_status_t s_judge (cw_client_t *self, cw_status_t status, const set_t *set,
+                            const char *none)
 {
-    cw_status_t status =
-        single_run (self, get, (cw_call_options_t){.fields = &set->fields}, &set->result);
     if (set->result.stale)
         return call_fail (self, CW_UNAVAILABLE, PRIOR_READ_NO_OWNER);
     if (status == CW_OK && set->fields.count == 0)
-        return call_fail (self, CW_NOT_FOUND, "the key has no members");
+        return call_fail (self, CW_NOT_FOUND, "%s", none);
     return status;
 }
 
@@ -49,7 +48,9 @@ cw_status_t cw_each_member (cw_client_t *self, const void *key, size_t key_size,
 {
     assert (self && key && visit);
     set_t set = {0};
-    cw_status_t status = s_read (self, single_call (CW_GET, key, key_size, options), &set);
+    cw_status_t status = single_run (self, single_call (CW_GET, key, key_size, options),
+                                     (cw_call_options_t){.fields = &set.fields}, &set.result);
+    status = s_judge (self, status, &set, "the key has no members");
     size_t count = status == CW_OK ? set.fields.count : 0;
     bytes_t *names = memory_new (count, sizeof *names);
     for (size_t i = 0; i < count; i++)
@@ -64,17 +65,36 @@ cw_status_t cw_each_member (cw_client_t *self, const void *key, size_t key_size,
     return status;
 }
 
+/*  Returns the fields that may hold a member: none, one or both of `names`. They borrow `room`. */
+static key_name_list_t s_spellings (bytes_t member, key_name_t names[2],
+                                    uint8_t room[LIMIT_FIELD_BYTES])
+{
+    key_name_list_t list = {.items = names};
+    const size_t skipped = sizeof PREFIX - 1;
+    if (member.size > 0 && member.size <= LIMIT_FIELD_BYTES &&
+        !bytes_begin (member, bytes_text (PREFIX)))
+        names[list.count++] = (key_name_t){.bytes = member};
+    if (member.size > LIMIT_FIELD_BYTES - skipped)
+        return list;
+    memcpy (room, PREFIX, skipped);
+    if (member.size > 0)
+        memcpy (room + skipped, member.data, member.size);
+    names[list.count++] = (key_name_t){.bytes = bytes_view (room, skipped + member.size)};
+    return list;
+}
+
 static cw_status_t s_find (cw_client_t *self, cw_call_t get, bytes_t member, bool removes)
 {
     set_t set = {0};
+    key_name_t names[2];
+    uint8_t room[LIMIT_FIELD_BYTES];
+    cw_status_t status =
+        single_read_fields (self, get, s_spellings (member, names, room), &set.fields, &set.result);
+    status = s_judge (self, status, &set, "the key has no such member");
     cw_change_t deletes[2];
     size_t count = 0;
-    cw_status_t status = s_read (self, get, &set);
-    for (size_t i = 0; i < set.fields.count && count < 2; i++)
-        if (bytes_equal (s_member (&set.fields.items[i]), member))
-            deletes[count++] = (cw_change_t){.op = CW_DELETE, .field = set.fields.items[i].name};
-    if (status == CW_OK && count == 0)
-        status = call_fail (self, CW_NOT_FOUND, "the key has no such member");
+    for (; count < set.fields.count && count < 2; count++)
+        deletes[count] = (cw_change_t){.op = CW_DELETE, .field = set.fields.items[count].name};
     if (status == CW_OK && removes)
         status = cw_write (self, get.key.data, get.key.size, deletes, count,
                            &(cw_options_t){.context = set.result.context}, NULL, NULL);

@@ -4,13 +4,19 @@
  *  writes in between survives, so no acknowledged write is lost (keys.md, Set and
  *  remove).
  */
+#include "short.h"
+
 #include <assert.h>
+#include <stdlib.h>
 
 #include "client.h"
+#include "messages/memory.h"
 #include "single.h"
 
 /*  An empty name would mean the key's own value. */
 #define EMPTY_FIELD "a field has 1 to %u bytes; this one is empty"
+/*  A read names at most so many fields, which fit into a message of any node. */
+#define NAMES_COUNT 2048u
 
 cw_status_t cw_set (cw_client_t *self, const void *key, size_t key_size, const void *value,
                     size_t value_size)
@@ -18,9 +24,23 @@ cw_status_t cw_set (cw_client_t *self, const void *key, size_t key_size, const v
     return cw_set_with (self, key, key_size, value, value_size, NULL, NULL, NULL);
 }
 
-/*  Reads the key, and then sends the write with the context of that read. */
-static cw_status_t s_replace (cw_client_t *self, cw_call_t call, cw_call_options_t more,
-                              cw_result_t *result)
+/*  Returns the fields that the changes name, or none if the write needs the whole key's context. The
+ *  caller frees the items. */
+static key_name_list_t s_changed_fields (const cw_change_t *changes, size_t count)
+{
+    if (count == 0 || count > NAMES_COUNT)
+        return (key_name_list_t){0};
+    for (size_t i = 0; i < count; i++)
+        if (changes[i].op == CW_DELETE && changes[i].field.size == 0)
+            return (key_name_list_t){0};
+    key_name_list_t names = {.items = memory_new (count, sizeof *names.items), .count = count};
+    for (size_t i = 0; i < count; i++)
+        names.items[i].bytes = bytes_view (changes[i].field.data, changes[i].field.size);
+    return names;
+}
+
+cw_status_t short_replace (cw_client_t *self, cw_call_t call, cw_call_options_t more, bool narrow,
+                           cw_result_t *result)
 {
     replace_t replace = {.hot = {.deadline_ms = call_deadline_ms (self, call.options.timeout_ms),
                                  .repeatable = !call.options.put_id && call.op != CW_DELETE},
@@ -28,7 +48,11 @@ static cw_status_t s_replace (cw_client_t *self, cw_call_t call, cw_call_options
     for (size_t i = 0; i < more.changes_count; i++)
         replace.hot.repeatable &= more.changes[i].op != CW_ADD;
     call.options.context = (cw_bytes_t){0};
-    return single_replace (self, call, more, &replace, result);
+    if (narrow)
+        replace.names = s_changed_fields (more.changes, more.changes_count);
+    cw_status_t status = single_replace (self, call, more, &replace, result);
+    free (replace.names.items);
+    return status;
 }
 
 cw_status_t cw_set_with (cw_client_t *self, const void *key, size_t key_size, const void *value,
@@ -38,7 +62,7 @@ cw_status_t cw_set_with (cw_client_t *self, const void *key, size_t key_size, co
     assert (self && key && (value || value_size == 0));
     cw_call_t call = single_call (CW_PUT, key, key_size, options);
     call.value = (cw_bytes_t){value, value_size};
-    return s_replace (self, call, single_put_options (with), result);
+    return short_replace (self, call, single_put_options (with), false, result);
 }
 
 cw_status_t cw_set_fields (cw_client_t *self, const void *key, size_t key_size,
@@ -46,25 +70,22 @@ cw_status_t cw_set_fields (cw_client_t *self, const void *key, size_t key_size,
                            const cw_write_options_t *with, cw_result_t *result)
 {
     assert (self && key);
-    return s_replace (self, single_call (CW_WRITE, key, key_size, options),
-                      single_write_options (changes, count, with), result);
+    return short_replace (self, single_call (CW_WRITE, key, key_size, options),
+                          single_write_options (changes, count, with), !result, result);
 }
 
+/*  The reply to `ttl` has the status of a get, and no values. */
 static cw_status_t s_exists (cw_client_t *self, const void *key, size_t key_size, cw_bytes_t field)
 {
-    const cw_call_t call = single_call (CW_GET, key, key_size, NULL);
-    cw_fields_t fields = {0};
-    const cw_call_options_t more = {.field = field, .fields = field.size ? NULL : &fields};
-    cw_status_t status = single_run (self, call, more, NULL);
-    cw_fields_clear (&fields);
-    return status;
+    return single_run (self, single_call (CW_TTL, key, key_size, NULL),
+                       (cw_call_options_t){.field = field}, NULL);
 }
 
 cw_status_t cw_remove_key (cw_client_t *self, const void *key, size_t key_size)
 {
     assert (self && key);
-    return s_replace (self, single_call (CW_DELETE, key, key_size, NULL), (cw_call_options_t){0},
-                      NULL);
+    return short_replace (self, single_call (CW_DELETE, key, key_size, NULL),
+                          (cw_call_options_t){0}, false, NULL);
 }
 
 cw_status_t cw_exists (cw_client_t *self, const void *key, size_t key_size)
@@ -78,8 +99,8 @@ cw_status_t cw_remove_field (cw_client_t *self, const void *key, size_t key_size
     assert (self && key && (field || field_size == 0));
     if (field_size == 0)
         return call_fail (self, CW_BAD_REQUEST, EMPTY_FIELD, LIMIT_FIELD_BYTES);
-    return s_replace (self, single_call (CW_DELETE, key, key_size, NULL),
-                      (cw_call_options_t){.field = {field, field_size}}, NULL);
+    return short_replace (self, single_call (CW_DELETE, key, key_size, NULL),
+                          (cw_call_options_t){.field = {field, field_size}}, false, NULL);
 }
 
 cw_status_t cw_field_exists (cw_client_t *self, const void *key, size_t key_size, const void *field,

@@ -11,15 +11,22 @@
     .if_unchanged = DATA_HAS_MEMBER (with, again) ? (with)->if_unchanged : (cw_bytes_t){0}, \
     .again = DATA_MEMBER (with, again)
 
+/*  What the library's own calls may add to the public options. Each may be NULL. */
+typedef struct {
+    replace_t *replace;
+    absence_t *absence;
+    const key_name_list_t *names;
+} extras_t;
+
 static cw_status_t s_run (cw_client_t *self, cw_call_t what, cw_call_options_t more,
-                          replace_t *replace, absence_t *absence, cw_result_t *result)
+                          extras_t extras, cw_result_t *result)
 {
     uint8_t drawn[CW_PUT_ID_BYTES];
     data_request_t prepared;
     prepared.call.frame = (bytes_t){0}; /* data_request_init zeroes the large rest. */
     change_list_t changes = {0};
-    if (more.if_unchanged.data) /* the caller has read the key */
-        replace = NULL;
+    /* The caller of a conditional write has read the key. */
+    replace_t *replace = more.if_unchanged.data ? NULL : extras.replace;
     cw_status_t status = data_check (self, &what, &more, &changes);
     if (status == CW_OK) {
         if (data_has_put_id (what.op) && !what.options.put_id) {
@@ -28,11 +35,13 @@ static cw_status_t s_run (cw_client_t *self, cw_call_t what, cw_call_options_t m
         }
         data_request_init (&prepared, &what);
         data_request_add_options (&prepared, &more);
+        if (extras.names)
+            data_request_select (&prepared, *extras.names, true);
         if (what.op == CW_WRITE)
             GIVE (request, &prepared.call.request, changes, changes);
         prepared.call.increments = what.op == CW_ADD;
         prepared.call.replace = replace;
-        prepared.call.absence = absence;
+        prepared.call.absence = extras.absence;
         if (replace)
             replace_init (replace, &what, &more);
         status = dispatcher_call (self, &prepared.call);
@@ -51,13 +60,20 @@ static cw_status_t s_run (cw_client_t *self, cw_call_t what, cw_call_options_t m
 cw_status_t single_run (cw_client_t *self, cw_call_t what, cw_call_options_t more,
                         cw_result_t *result)
 {
-    return s_run (self, what, more, NULL, NULL, result);
+    return s_run (self, what, more, (extras_t){0}, result);
 }
 
 cw_status_t single_replace (cw_client_t *self, cw_call_t what, cw_call_options_t more,
                             replace_t *replace, cw_result_t *result)
 {
-    return s_run (self, what, more, replace, NULL, result);
+    return s_run (self, what, more, (extras_t){.replace = replace}, result);
+}
+
+cw_status_t single_read_fields (cw_client_t *self, cw_call_t get, key_name_list_t names,
+                                cw_fields_t *fields, cw_result_t *result)
+{
+    return s_run (self, get, (cw_call_options_t){.fields = fields}, (extras_t){.names = &names},
+                  result);
 }
 
 cw_status_t single_read_before (cw_client_t *self, cw_call_t get, cw_call_options_t more,
@@ -66,7 +82,8 @@ cw_status_t single_read_before (cw_client_t *self, cw_call_t get, cw_call_option
     if (read->lowered)
         get.options.r = 1;
     absence_t absence = {0};
-    cw_status_t status = s_run (self, get, more, NULL, read->best_effort ? &absence : NULL, result);
+    cw_status_t status =
+        s_run (self, get, more, (extras_t){.absence = read->best_effort ? &absence : NULL}, result);
     prior_read_note (read, absence);
     return status;
 }

@@ -36,7 +36,7 @@ void replace_prepare (replace_t *self, data_request_t *prepared)
     data_request_init (prepared, &self->get);
     data_request_add_options (prepared, &with);
     if (self->fields)
-        GIVE (request, request, fields, true);
+        data_request_select (prepared, self->names, self->names.count > 0);
     if (self->read.lowered)
         GIVE (request, request, r, 1);
     if (quorum.size)

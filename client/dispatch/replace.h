@@ -2,6 +2,9 @@
  *
  *  The job's request is the write, without a context. prior_read.h judges the read, and hot_key.h
  *  says when both are repeated. A value that another client writes in between survives.
+ *
+ *  A write of several fields, or a delete of all, needs the context of the whole key, but none of its
+ *  values. That context lists each counter of the key, unless the read is *narrow*.
  */
 #ifndef CARTWHEEL_REPLACE_H
 #define CARTWHEEL_REPLACE_H
@@ -26,6 +29,9 @@ typedef struct replace {
     hot_key_t hot;     /* without a deadline, nothing is repeated */
     bool shares_time;  /* all requests end by that deadline; else each has the job's time-out */
     bool holds;        /* The job ends after its read, in the phase REPLACE_HELD. */
+    /* If not empty, all fields that the write changes. The read is then narrow, and the context in
+     * the write's reply suits no write of other fields. Borrowed. */
+    key_name_list_t names;
     replace_condition_t condition;
     uint64_t hash, (*hash_of) (cw_bytes_t key, cw_bytes_t context);
     /* After `hot.deadline_ms`, no write begins if this says that nobody waits. May be NULL. */
@@ -34,7 +40,7 @@ typedef struct replace {
     replace_phase_t phase;
     bool unread; /* No owner has answered, so the write leaves siblings */
     cw_status_t found;
-    size_t siblings;
+    size_t siblings;   /* that a put replaces */
     size_t read_bytes; /* of the read's reply */
     uint64_t read_ms;  /* when the read's reply came */
     bytes_t context;   /* The caller frees it after the job. */

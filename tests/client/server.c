@@ -97,7 +97,8 @@ static bytes_t s_reply (step_t step, const request_t *request, size_t number)
     if (whole && bytes_equal (request->op, bytes_text ("get")))
         return s_reply_get (step, request, number);
     if (whole && (bytes_equal (request->op, bytes_text ("put")) ||
-                  bytes_equal (request->op, bytes_text ("delete"))))
+                  bytes_equal (request->op, bytes_text ("delete")) ||
+                  bytes_equal (request->op, bytes_text ("write"))))
         return s_reply_written (request);
     if (whole && bytes_equal (request->op, bytes_text ("keys")))
         return s_reply_listed (request);

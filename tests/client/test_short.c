@@ -116,8 +116,32 @@ Test (short, a_remove_takes_the_fields_too_or_nothing)
     cw_destroy (&client);
     server_stop (server);
     cr_assert_eq (server->count, 3);
-    cr_expect (server->requests[0].fields && server->requests[2].fields);
+    for (size_t i = 0; i < 3; i += 2) {
+        cr_expect (HAS (request, &server->requests[i], only), "the read is one of the whole key");
+        cr_expect_not (HAS (request, &server->requests[i], limit), "its context has all counters");
+    }
     cr_expect (s_is (server, 1, "delete"));
+    server_destroy (&server);
+}
+
+Test (short, a_read_is_narrow_only_if_its_context_serves_the_named_fields_alone)
+{
+    const cw_change_t changes[] = {{.op = CW_DELETE, .field = {"milk", 4}}, {.op = CW_DELETE}};
+    server_t *server = server_new (STEPS (STEP_OK));
+    cw_client_t *client = cw_new (server->endpoint, PATIENCE_MS);
+    cw_result_t result = {0};
+    cr_expect_eq (cw_set_fields (client, "key", 3, changes, 1, NULL, NULL, NULL), CW_OK);
+    cr_expect_eq (cw_set_fields (client, "key", 3, changes, 1, NULL, NULL, &result), CW_OK);
+    cr_expect_eq (cw_set_fields (client, "key", 3, changes, 2, NULL, NULL, NULL), CW_OK);
+    cw_result_clear (&result);
+    cw_destroy (&client);
+    server_stop (server);
+    cr_assert_eq (server->count, 6);
+    cr_assert_eq (server->requests[0].only.count, 1);
+    cr_expect (bytes_equal (server->requests[0].only.items[0].bytes, bytes_text ("milk")));
+    cr_expect_gt (server->requests[0].limit, 0);
+    cr_expect_eq (server->requests[2].limit, 0, "the caller may delete with the result's context");
+    cr_expect_eq (server->requests[4].limit, 0, "the write deletes the whole key");
     server_destroy (&server);
 }
 

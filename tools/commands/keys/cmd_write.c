@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/short.h"
+#include "client/single.h"
 #include "tools/cli/quantity.h"
 #include "messages/memory.h"
 #include "tools/cli/decided.h"
@@ -85,7 +87,8 @@ static command_exit_t s_write (const options_t *options, cw_client_t *client, cw
                                      .if_unchanged = decided_option (options, &tag)};
     cw_result_t result = {0};
     cw_status_t status =
-        cw_set_fields (client, key.data, key.size, changes, count, &with, &more, &result);
+        short_replace (client, single_call (CW_WRITE, key.data, key.size, &with),
+                       single_write_options (changes, count, &more), true, &result);
     if (status == CW_OK)
         s_print (options, &result, count);
     cw_result_clear (&result);

@@ -1,0 +1,12 @@
+/*  short.h - the write of cw_set and its relatives, for a caller that has more to say. */
+#ifndef CARTWHEEL_CLIENT_SHORT_H
+#define CARTWHEEL_CLIENT_SHORT_H
+
+#include "cartwheel.h"
+
+/*  Reads the key, and then sends the write with the context of that read. With `narrow`, the caller
+ *  promises to base no further write on the result's context (replace.h). `result` may be NULL. */
+cw_status_t short_replace (cw_client_t *self, cw_call_t call, cw_call_options_t more, bool narrow,
+                           cw_result_t *result);
+
+#endif
