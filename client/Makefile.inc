@@ -14,6 +14,7 @@ libclient_a_SOURCES = \
 	%D%/data.c %D%/data.h \
 	%D%/key_pager.c %D%/key_pager.h \
 	%D%/many.c %D%/many.h \
+	%D%/mode.h \
 	%D%/node_list.c %D%/node_list.h \
 	%D%/number.c %D%/number.h \
 	%D%/process.c %D%/process.h \

@@ -13,6 +13,7 @@
 #include "client/routing/direct_routing.h"
 #include "counter.h"
 #include "messages/memory.h"
+#include "mode.h"
 #include "node_list.h"
 #include "process.h"
 
@@ -71,8 +72,7 @@ static cw_client_t *s_new (const char *endpoints, int timeout_ms, const cw_certi
     self->timeout_ms = timeout_ms;
     s_random (&self->id, sizeof self->id);
     const char *discovery = getenv ("CARTWHEEL_DISCOVERY");
-    self->discovers = !discovery || strcmp (discovery, "off") != 0;
-    self->seeks_owners = self->discovers;
+    self->discovery = discovery && strcmp (discovery, "off") == 0 ? DISCOVERY_OFF : DISCOVERY_ON;
     self->directory = directory_new ();
     if (own) {
         self->own = memory_new (1, sizeof *own);
@@ -117,7 +117,7 @@ void cw_destroy (cw_client_t **self_p)
     if (!self)
         return;
     direct_routing_destroy (&self->routing);
-    if (!self->service)
+    if (!client_is_service (self))
         directory_destroy (&self->directory);
     counter_free_tickets (self);
     free (self->doubtful_put_ids);
@@ -142,18 +142,21 @@ static void s_forget_ring (cw_client_t *self)
 void cw_set_discovery (cw_client_t *self, bool discovery)
 {
     assert (self);
-    self->discovers = self->seeks_owners = discovery;
-    if (!discovery && !self->direct)
+    if (discovery)
+        self->discovery = DISCOVERY_ON;
+    else
+        self->discovery = client_discovers_eagerly (self) ? DISCOVERY_PAUSED : DISCOVERY_OFF;
+    if (!client_seeks_owners (self))
         s_forget_ring (self);
 }
 
 void cw_set_direct (cw_client_t *self, bool direct)
 {
-    assert (self);
-    if (direct == self->direct)
+    assert (self && self->mode <= CLIENT_DIRECT);
+    if (direct == (self->mode == CLIENT_DIRECT))
         return;
     s_forget_ring (self);
-    self->direct = direct;
+    self->mode = direct ? CLIENT_DIRECT : CLIENT_LIBRARY;
     self->routing = direct ? memory_new (1, sizeof *self->routing) : NULL;
 }
 

@@ -22,7 +22,28 @@ typedef struct {
     bool requested; /* by the caller of failover_tend_idle */
 } cluster_check_t;
 
+/*  How a client is used. Each mode from CLIENT_COMMAND on greets a node before its first write, so
+ *  that even that one has `until`. */
+typedef enum {
+    CLIENT_LIBRARY, /* in another program; it fails over to learned members (failover.h) */
+    CLIENT_DIRECT,  /* the same after cw_set_direct: the ring routes its calls instead */
+    CLIENT_COMMAND, /* of a short command, which learns no members */
+    /* A *service* is a program that runs for long, such as a gateway. Its clients borrow one
+     * `directory`, and their health checks never rest. */
+    CLIENT_SERVICE,
+    CLIENT_SERVICE_LOOP, /* It runs an event loop, and so checks unresponsive nodes for all. */
+} client_mode_t;
+
+/*  The setting of cw_set_discovery. */
+typedef enum {
+    DISCOVERY_OFF,
+    DISCOVERY_PAUSED, /* A service's client asks for no members, but lists those of the others. */
+    DISCOVERY_ON,
+} client_discovery_t;
+
 struct cw_client {
+    client_mode_t mode;
+    client_discovery_t discovery;
     pid_t process;           /* owner of the connections; a forked child opens its own */
     cw_certificate_t *own;   /* with CURVE; else NULL */
     link_t *links;           /* to the nodes of cw_new, then to members (failover.h, owners.h) */
@@ -33,8 +54,6 @@ struct cw_client {
     uint64_t *doubtful_put_ids;     /* of writes with an unknown outcome (dispatch.c); NULL: none */
     size_t current;                 /* the node of cw_new that replied last */
     struct direct_routing *routing; /* the ring, for direct routing and owners.h; may be NULL */
-    bool direct;                    /* Blocking calls are routed by the ring too. */
-    bool seeks_owners;              /* bulk requests may go to nodes that were not given */
     contested_t contested[CONTESTED_COUNT]; /* by the low bits of the keys' hashes */
     uint64_t bulk_served;                   /* the number of bulk requests that have succeeded */
     struct {
@@ -47,21 +66,12 @@ struct cw_client {
         uint64_t left_ms;       /* when owners_leave_usual last chose a node */
         uint64_t replies;       /* to bulk requests, since `left_ms` */
     } usual;                    /* for owners.c */
-    bool greets_before_write;   /* So even the first write gets `until`. */
     cw_quorum_t quorum;
-    bool discovers; /* see failover.h */
-    /* A *service* is a program that runs for long, such as a gateway. Its clients borrow one
-     * `directory`, and their health checks never rest. Any other client is a *library's*. */
-    bool service;
-    /* A service with discovery asks for the members before its first request, and may send every
-     * op to a learned member. */
-    bool discovers_eagerly;
     struct directory *directory;
     /* Digests of clusters' ids, for cluster_check.c; 0: none. */
     uint64_t expected, cluster;
     cluster_check_t check;
     health_table_t *health_table; /* borrowed from a service's directory; else NULL */
-    bool checks_health; /* It runs an event loop, and so checks unresponsive nodes for all. */
     struct {
         uint64_t version;         /* of the directory, when its members got their links */
         size_t count;             /* of the members that have a link */

@@ -1,6 +1,7 @@
 /*  sender.c - begins a try of each ready job of a dispatcher, and sends it once its link allows. */
 #include <sys/param.h>
 
+#include "client/mode.h"
 #include "client/routing/cluster_check.h"
 #include "client/routing/direct_routing.h"
 #include "client/routing/failover.h"
@@ -43,7 +44,7 @@ static uint64_t s_pin_ms (const dispatcher_t *self, const dispatch_t *job, const
 {
     bool only_asks = bytes_equal (request->op, bytes_text ("ping")) ||
                      bytes_equal (request->op, bytes_text ("status"));
-    bool is_for_node = !self->client->service && !failover_is_for_any_member (request);
+    bool is_for_node = !client_is_service (self->client) && !failover_is_for_any_member (request);
     if ((is_for_node && !only_asks) || (job->request.plain && !HAS (request, request, until)))
         return job_flow_deadline_ms (self, job);
     return MAX (job->try.kept_until_ms, now_ms + job->try.queued_bytes / SLOW_BYTES_A_MS);

@@ -1,6 +1,7 @@
 /*  upkeep.c - the end of a dispatcher's iteration: connections, time-outs and pauses. */
 #include <sys/param.h>
 
+#include "client/mode.h"
 #include "client/routing/cluster_check.h"
 #include "client/routing/direct_routing.h"
 #include "client/routing/failover.h"
@@ -104,9 +105,10 @@ static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link, bool s
     if (!given && !self->blocking && !searches && TAILQ_EMPTY (&tries->held) &&
         tries->flying_count == 0)
         owners_tend (self->client, link, self->woke_ms);
-    bool wanted = self->blocking || (given && self->options.connections) ||
-                  !TAILQ_EMPTY (&tries->held) || link_pollfd (link).fd >= 0 ||
-                  (given && self->client->discovers_eagerly && self->client->members.learn_ms == 0);
+    bool wanted =
+        self->blocking || (given && self->options.connections) || !TAILQ_EMPTY (&tries->held) ||
+        link_pollfd (link).fd >= 0 ||
+        (given && client_discovers_eagerly (self->client) && self->client->members.learn_ms == 0);
     tries->connection_id = wanted && link_connected (link) ? link_connection_id (link) : 0;
     health_check_take_handshake (self->client, link, self->woke_ms);
     bool waits = wanted && !sender_may_carry (self, link, self->woke_ms);

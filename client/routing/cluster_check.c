@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "client/mode.h"
 #include "directory.h"
 #include "discovery.h"
 #include "greeting.h"
@@ -36,7 +37,7 @@ static link_membership_t s_membership (const link_t *link)
 
 void cluster_check_expect (cw_client_t *client, bytes_t id)
 {
-    if (client && !client->service)
+    if (client && !client_is_service (client))
         client->expected = routing_table_digest (id);
 }
 
@@ -99,8 +100,8 @@ void cluster_check_greet (const cw_client_t *client, link_t *link)
         return;
     bool has_cluster = client->expected || directory_facts (client->directory)->digest != 0 ||
                        !directory_trusts_first (client);
-    bool by_name =
-        !has_cluster && !client->discovers && !client->direct && link_status (link).has_name;
+    bool by_name = !has_cluster && !client_discovers (client) && client->mode != CLIENT_DIRECT &&
+                   link_status (link).has_name;
     if (by_name && s_membership (link) != LINK_UNASKED &&
         (link->host_cluster == 0 || channel_is_confirmed (zmtp_channel (link->zmtp))))
         link->host_cluster = link->named.digest;
@@ -178,9 +179,8 @@ static bool s_ask (cw_client_t *client, link_t *link, affinity_cluster_t *answer
 /*  A client that routes by the ring may know the members only from there. */
 static bool s_is_member (const cw_client_t *client, size_t index)
 {
-    return client->links[index].member.listed ||
-           (client->routing && (client->seeks_owners || client->direct) &&
-            index < client->given + DIRECTORY_ENTRIES_COUNT);
+    return client->links[index].member.listed || (client->routing && client_seeks_owners (client) &&
+                                                  index < client->given + DIRECTORY_ENTRIES_COUNT);
 }
 
 /*  Takes one step of a check, and has the directory judge it when it is over. `answers` has room

@@ -84,7 +84,7 @@ bool direct_routing_admits (const cw_client_t *client, link_t *link)
 /*  All nodes need a link with direct routing, and otherwise only the homes. */
 static bool s_needs_link (const cw_client_t *client, const routing_node_t *node)
 {
-    return node->is_home || (client->direct && node->endpoint);
+    return node->is_home || (client->mode == CLIENT_DIRECT && node->endpoint);
 }
 
 /*  Marks the links that the ring needs, and removes the others from `fixed` on. Members stay. */
@@ -112,7 +112,7 @@ static void s_prune (cw_client_t *client, const routing_table_t *route, size_t f
  *  limited number of links, so new links begin at a random node, which spreads the clients. */
 static void s_relink (cw_client_t *client, routing_table_t *route)
 {
-    size_t first = client->direct ? 0 : (uint16_t) client->id;
+    size_t first = client->mode == CLIENT_DIRECT ? 0 : (uint16_t) client->id;
     for (size_t i = 0; i < route->nodes_count; i++) {
         routing_node_t *node = &route->nodes[(first + i) % route->nodes_count];
         node->link = SIZE_MAX;

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "client/client.h"
+#include "client/mode.h"
 #include "messages/certificate.h"
 #include "messages/endpoint.h"
 #include "messages/memory.h"
@@ -69,13 +70,11 @@ void directory_destroy (directory_t **self_p)
 
 void directory_lend (directory_t *self, cw_client_t *client)
 {
-    client->greets_before_write = true;
+    client->mode = self ? CLIENT_SERVICE : CLIENT_COMMAND;
     client->health_table = self ? &self->health_table : NULL;
     for (link_t *link = client->links; link < client->links + client->count; link++)
         node_health_share (&link->health, client->health_table, link->digest);
-    client->discovers_eagerly = client->discovers = client->discovers && self;
-    client->service = self != NULL;
-    if (client->service) {
+    if (self) {
         directory_destroy (&client->directory);
         client->directory = self;
     }
@@ -206,7 +205,7 @@ const directory_facts_t *directory_facts (const directory_t *self)
 
 bool directory_is_awaited (const cw_client_t *client)
 {
-    return client->discovers_eagerly && !directory_facts (client->directory)->is_heard;
+    return client_discovers_eagerly (client) && !directory_facts (client->directory)->is_heard;
 }
 
 directory_members_t directory_members (directory_t *self)
@@ -243,7 +242,7 @@ cw_log_t *directory_log (const cw_client_t *client)
 
 bool directory_trusts_first (const cw_client_t *client)
 {
-    return !client->service || client->given == 1;
+    return !client_is_service (client) || client->given == 1;
 }
 
 void directory_adopt (const cw_client_t *client, bytes_t id, bytes_t name)
@@ -280,7 +279,7 @@ static void s_list_strangers (const cw_client_t *client, affinity_answers_t answ
 static void s_append_way (const cw_client_t *client, affinity_answers_t answers,
                           char sentence[LIMIT_SENTENCE_BYTES])
 {
-    const char *before = client->service
+    const char *before = client_is_service (client)
                              ? "; to use that cluster instead, restart with --node "
                              : "; to use that cluster instead, make a new client with the nodes ";
     for (size_t i = 0; i < answers.count; i++) {
@@ -339,8 +338,8 @@ static void s_judge (directory_t *self, const cw_client_t *client, affinity_answ
     char sentence[LIMIT_SENTENCE_BYTES] = "";
     s_write_warning (client, answers, self->verdict, &before, &affinity->own, sentence);
     cw_log_t *log = directory_log (client);
-    bool repeats =
-        client->service && self->verdict > AFFINITY_WAITS && now_ms >= self->logged_ms + REPEAT_MS;
+    bool repeats = client_is_service (client) && self->verdict > AFFINITY_WAITS &&
+                   now_ms >= self->logged_ms + REPEAT_MS;
     if (log && *sentence && (repeats || strcmp (sentence, self->sentence) != 0)) {
         log (client->log_argument, sentence);
         self->logged_ms = now_ms;

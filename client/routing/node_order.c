@@ -121,7 +121,8 @@ static rank_t s_rank (const cw_client_t *client, node_choice_t choice, size_t in
                     .slow = outlier_is_slow (&link->health.outlier, now_ms) ||
                             (leaves_slow && node_order_is_unused_spare (client, index)),
                     .failed = leaves_slow && node_health_has_failed (&link->health),
-                    .no_home = client->direct && link->home != client->traffic.requests,
+                    .no_home =
+                        client->mode == CLIENT_DIRECT && link->home != client->traffic.requests,
                     .not_given = index >= client->given,
                     .unconnected = !choice.connects && link_connection_id (link) == 0};
 }

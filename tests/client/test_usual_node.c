@@ -10,6 +10,7 @@
 #include <sys/socket.h>
 
 #include "client/routing/direct_routing.h"
+#include "client/routing/directory.h"
 #include "client/routing/discovery.h"
 #include "client/routing/node_order.h"
 #include "client/routing/owners.h"
@@ -89,7 +90,9 @@ static void s_begin (layout_t layout)
     s_region_init (&s_regions[0], ((1u << NODES) - 1) & ~layout.remote);
     s_region_init (&s_regions[1], layout.remote);
     s_client = cw_new (list, PATIENCE_MS);
-    s_client->discovers_eagerly = true;
+    /* A service that knows no cluster would begin with a cluster check. */
+    directory_adopt (s_client, bytes_text ("1d"), bytes_text ("cluster"));
+    s_client->mode = CLIENT_SERVICE;
     s_client->routing = memory_new (1, sizeof *s_client->routing);
     for (size_t i = 0; i < NODES; i++) {
         unsigned remote = layout.remote >> i & 1;
@@ -114,7 +117,6 @@ static void s_serve_until_chosen (void)
         owners_choose_usual (s_client, NOW_MS);
         poll (NULL, 0, 1);
     }
-    s_client->service = true; /* Any earlier, the client would begin with a cluster check. */
 }
 
 /*  Returns the set of nodes that many gateways with this layout choose. */
@@ -135,7 +137,7 @@ static unsigned s_chosen (layout_t layout)
 
 static void s_end (void)
 {
-    s_client->service = false; /* It shares its directory with no other client. */
+    s_client->mode = CLIENT_LIBRARY; /* It shares its directory with no other client. */
     cw_destroy (&s_client);
     for (size_t i = 0; i < NODES; i++)
         server_destroy (&s_servers[i]);

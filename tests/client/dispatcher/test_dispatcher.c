@@ -33,7 +33,7 @@ static void s_begin (uint64_t seed, const char *endpoints, dispatcher_options_t 
     model.now_ms = 1000;
     rng_seed (&model.rng, seed);
     model.client = cw_new (endpoints, TIMEOUT_MS);
-    model.client->greets_before_write = true;
+    model.client->mode = CLIENT_COMMAND;
     model.client->id = 0;
     options.prepare = s_prepare;
     model.dispatcher = dispatcher_new (model.client, &options);
@@ -398,7 +398,7 @@ Test (dispatcher, no_new_connection_takes_a_leave_or_a_write_without_a_deadline)
 {
     for (int leaves = 0; leaves < 2; leaves++) {
         s_begin (0, "a", s_users[0]);
-        model.client->greets_before_write = false;
+        model.client->mode = CLIENT_LIBRARY;
         model.op = leaves ? "leave" : NULL;
         link_t *link = model.client->links;
         cr_assert (link_connected (link));
@@ -555,6 +555,7 @@ static uint64_t s_time_get (size_t number, cw_status_t status)
 Test (dispatcher, a_frozen_member_delays_no_merging_try)
 {
     s_begin (1, "a", s_users[0]);
+    model.client->mode = CLIENT_LIBRARY;
     model.discovers = model.may_merge = true;
     for (size_t i = 0; i < 3; i++)
         s_time_get (i, CW_OK);
