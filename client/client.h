@@ -58,14 +58,13 @@ struct cw_client {
     uint64_t bulk_served;                   /* the number of bulk requests that have succeeded */
     struct {
         bool chosen;
-        unsigned calls;         /* that have waited for the nodes */
-        uint64_t since_ms;      /* when the first call began to wait */
-        size_t node;            /* its link */
-        uint64_t connection_id; /* of its link, when it last was the current node */
-        uint64_t away_ms;       /* since when another node is current; 0: none is */
-        uint64_t left_ms;       /* when owners_leave_usual last chose a node */
-        uint64_t replies;       /* to bulk requests, since `left_ms` */
-    } usual;                    /* for owners.c */
+        unsigned calls;    /* that have waited for the nodes */
+        uint64_t since_ms; /* when the first call began to wait */
+        size_t node;       /* its link */
+        uint64_t away_ms;  /* since when another node is current; 0: none is */
+        uint64_t left_ms;  /* when owners_leave_usual last chose a node */
+        uint64_t replies;  /* to bulk requests, since `left_ms` */
+    } usual;               /* for owners.c */
     cw_quorum_t quorum;
     struct directory *directory;
     /* Digests of clusters' ids, for cluster_check.c; 0: none. */

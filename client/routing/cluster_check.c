@@ -28,11 +28,14 @@ static uint64_t s_own (const cw_client_t *client, const link_t *link)
     return own ? own : link->host_cluster;
 }
 
+static const link_named_t *s_named (const link_t *link)
+{
+    return &link_connection (link)->named;
+}
+
 static link_membership_t s_membership (const link_t *link)
 {
-    uint64_t number = link_connection_id (link);
-    return number != 0 && number == link->named.connection_id ? link->named.membership
-                                                              : LINK_UNASKED;
+    return link_connection_id (link) != 0 ? s_named (link)->membership : LINK_UNASKED;
 }
 
 void cluster_check_expect (cw_client_t *client, bytes_t id)
@@ -55,8 +58,7 @@ bool cluster_check_met_stranger (const cw_client_t *client)
 {
     for (size_t i = 0; client && client->expected && i < client->given; i++) {
         const link_t *link = &client->links[i];
-        if (link->named.digest != 0 && link->named.refused != 0 &&
-            link->named.refused == link_connection_id (link))
+        if (s_named (link)->digest != 0 && s_named (link)->refused)
             return true;
     }
     return false;
@@ -67,12 +69,12 @@ bool cluster_check_rejects (const cw_client_t *client, const link_t *link)
     uint64_t own = s_own (client, link);
     link_membership_t membership = s_membership (link);
     return own != 0 && (membership == LINK_IN_NO_CLUSTER ||
-                        (membership == LINK_IN_CLUSTER && link->named.digest != own));
+                        (membership == LINK_IN_CLUSTER && s_named (link)->digest != own));
 }
 
 bool cluster_check_is_ours (const cw_client_t *client, const link_t *link)
 {
-    return s_membership (link) == LINK_IN_CLUSTER && link->named.digest == s_own (client, link);
+    return s_membership (link) == LINK_IN_CLUSTER && s_named (link)->digest == s_own (client, link);
 }
 
 bool cluster_check_admits (const cw_client_t *client, const link_t *link)
@@ -91,7 +93,7 @@ bool cluster_check_admits (const cw_client_t *client, const link_t *link)
         return own == 0 && !directory_facts (client->directory)->is_split;
     case LINK_IN_CLUSTER: break;
     }
-    return link->named.digest == own;
+    return s_named (link)->digest == own;
 }
 
 void cluster_check_greet (const cw_client_t *client, link_t *link)
@@ -104,7 +106,7 @@ void cluster_check_greet (const cw_client_t *client, link_t *link)
                    link_status (link).has_name;
     if (by_name && s_membership (link) != LINK_UNASKED &&
         (link->host_cluster == 0 || channel_is_confirmed (zmtp_channel (link->zmtp))))
-        link->host_cluster = link->named.digest;
+        link->host_cluster = s_named (link)->digest;
     bool may_name =
         s_membership (link) == LINK_UNASKED || s_membership (link) == LINK_IN_NO_CLUSTER;
     if (link_connection_id (link) != 0 && (has_cluster || (by_name && may_name)))
@@ -114,18 +116,21 @@ void cluster_check_greet (const cw_client_t *client, link_t *link)
 void cluster_check_refuse (const cw_client_t *client, link_t *link,
                            char message[CALL_MESSAGE_CHARS])
 {
-    if (link->named.membership == LINK_IN_CLUSTER)
+    if (s_named (link)->membership == LINK_IN_CLUSTER)
         snprintf (message, CALL_MESSAGE_CHARS,
                   "%s leads to another cluster (%s); check where that address leads from this "
                   "machine",
-                  link->endpoint, link->named.id);
+                  link->endpoint, s_named (link)->id);
     else
         snprintf (message, CALL_MESSAGE_CHARS,
                   "%s leads to a node that is starting, or in no cluster; see that node's log",
                   link->endpoint);
-    link->named.refused = link_connection_id (link);
-    if (client->expected)
-        link->named.connection_id = link->greeting_sent_on = 0;
+    link_connection_t *connection = link_edit_connection (link);
+    connection->named.refused = connection->id != 0;
+    if (client->expected) { /* The next try asks the node again. */
+        connection->named.membership = LINK_UNASKED;
+        connection->greeting.sent = false;
+    }
 }
 
 /* ---- a check ---- */
@@ -133,12 +138,12 @@ void cluster_check_refuse (const cw_client_t *client, link_t *link,
 void cluster_check_take_status (const cw_client_t *client, link_t *link,
                                 const status_reply_t *status)
 {
-    if (link->status.connection_id != link_connection_id (link))
+    if (!link_connection (link)->asked[QUERY_STATUS])
         return;
     greeting_note_cluster (link, status->cluster_id);
+    link_edit_connection (link)->reported = true;
     link_report_t *report = &link->report;
-    *report = (link_report_t){.connection_id = link->status.connection_id,
-                              .asked_ms = link->status.sent_ms,
+    *report = (link_report_t){.asked_ms = link->queries[QUERY_STATUS].sent_ms,
                               .refused = !bytes_equal (status->status, bytes_text ("ok"))};
     bool has_left;
     directory_own_row (status, &has_left);
@@ -161,8 +166,10 @@ static bool s_ask (cw_client_t *client, link_t *link, affinity_cluster_t *answer
     if (!connected)
         return link_status (link).is_refused ||
                (link_status (link).stage == ZMTP_REFUSED && link_pollfd (link).fd < 0);
-    uint64_t number = link_connection_id (link), began_ms = client->check.began_ms;
-    if (report->connection_id == number && report->asked_ms >= began_ms && !report->refused) {
+    const link_connection_t *connection = link_connection (link);
+    const link_discovery_t *status = &link->queries[QUERY_STATUS];
+    uint64_t began_ms = client->check.began_ms;
+    if (connection->reported && report->asked_ms >= began_ms && !report->refused) {
         if (cluster_check_rejects (client, link) &&
             !channel_is_confirmed (zmtp_channel (link->zmtp)))
             return false;
@@ -170,9 +177,9 @@ static bool s_ask (cw_client_t *client, link_t *link, affinity_cluster_t *answer
         memcpy (answer->name, report->name, sizeof answer->name);
         return true;
     }
-    if (link->status.connection_id != number || link->status.sent_ms < began_ms ||
-        (!link->status.pending && now_ms >= link->status.sent_ms + AGAIN_MS))
-        discovery_send (client, link, &link->status, "status", NULL);
+    if (!connection->asked[QUERY_STATUS] || status->sent_ms < began_ms ||
+        (!status->pending && now_ms >= status->sent_ms + AGAIN_MS))
+        discovery_send (client, link, QUERY_STATUS, "status", NULL);
     return false;
 }
 
@@ -226,7 +233,7 @@ static bool s_finds_doubt (const cw_client_t *client, size_t count)
         return false;
     for (size_t i = 0; i < (starting ? count : client->given); i++)
         if (s_membership (&client->links[i]) == LINK_IN_CLUSTER &&
-            (starting || client->links[i].named.digest != own))
+            (starting || s_named (&client->links[i])->digest != own))
             return true;
     return false;
 }

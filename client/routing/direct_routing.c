@@ -72,7 +72,8 @@ bool direct_routing_admits (const cw_client_t *client, link_t *link)
     uint64_t cluster = client->routing->route.cluster_id;
     if (link_connection_id (link) == 0)
         return false;
-    if (greeting_is_answered (link) && cluster != 0 && link->cluster == cluster &&
+    if (greeting_is_answered (link) && cluster != 0 &&
+        link_connection (link)->greeting.cluster == cluster &&
         !cluster_check_rejects (client, link))
         return true;
     greeting_send (link);
@@ -155,10 +156,10 @@ static void s_consider (cw_client_t *client, routing_table_t *route, size_t fixe
 void direct_routing_take (cw_client_t *client, size_t fixed)
 {
     direct_routing_t *self = client->routing;
-    if (!self || !self->asked || !client->links[self->asked_link].ring.answer.data)
+    if (!self || !self->asked || !client->links[self->asked_link].queries[QUERY_RING].answer.data)
         return;
     link_t *link = &client->links[self->asked_link];
-    bytes_t frame = bytes_take (&link->ring.answer);
+    bytes_t frame = bytes_take (&link->queries[QUERY_RING].answer);
     self->asked = false;
     routing_table_t route;
     const char *why;
@@ -167,7 +168,7 @@ void direct_routing_take (cw_client_t *client, size_t fixed)
     else if (directory_facts (client->directory)->digest == 0) {
         /* A client without discovery learns its cluster from its first ring. */
         directory_adopt (client, bytes_text (route.id), bytes_text (route.cluster));
-        if (link_connection_id (link) == link->ring.connection_id)
+        if (link_connection (link)->asked[QUERY_RING])
             greeting_note_cluster (link, bytes_text (route.id));
     }
     if (route.partitions > 0)
@@ -197,7 +198,7 @@ void direct_routing_ask (cw_client_t *client, size_t node, uint64_t now_ms)
         return;
     link_t *link = &client->links[node];
     if ((node >= client->given && !direct_routing_admits (client, link)) ||
-        discovery_send (client, link, &link->ring, "ring", NULL))
+        discovery_send (client, link, QUERY_RING, "ring", NULL))
         return;
     self->asked = true;
     self->asked_link = node;

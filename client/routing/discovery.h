@@ -4,9 +4,9 @@
 
 #include "client/client.h"
 
-/*  Sends an op with these fields, which may be NULL. `query` is a member of the link; its earlier
- *  request is given up. Returns -1 without a connection. */
-int discovery_send (cw_client_t *client, link_t *link, link_discovery_t *query, const char *op,
+/*  Sends an op with these fields, which may be NULL. The link's earlier query of this kind is
+ *  given up. Returns -1 without a connection. */
+int discovery_send (cw_client_t *client, link_t *link, link_query_t kind, const char *op,
                     const request_t *fields);
 /*  Handles a reply that matches no try: the answer to a query or greeting, or a late reply. */
 void discovery_take (cw_client_t *client, link_t *link, bytes_t reply);

@@ -29,16 +29,36 @@ void link_init (link_t *self, const char *endpoint, const cw_certificate_t *own,
         memcpy (self->key, key, sizeof self->key);
 }
 
+/*  Forgets all about the last connection. Its collected requests are dropped, because the
+ *  dispatcher counts their tries as lost. */
+static void s_clear_connection (link_t *self)
+{
+    bundle_clear (&self->connection.requests);
+    self->connection = (link_connection_t){.id = link_connection_id (self)};
+}
+
+const link_connection_t *link_connection (const link_t *self)
+{
+    static const link_connection_t unknown;
+    return self->connection.id == link_connection_id (self) ? &self->connection : &unknown;
+}
+
+link_connection_t *link_edit_connection (link_t *self)
+{
+    if (self->connection.id != link_connection_id (self))
+        s_clear_connection (self);
+    return &self->connection;
+}
+
 static void s_disconnect (link_t *self)
 {
     zmtp_destroy (&self->zmtp);
+    s_clear_connection (self);
     self->watch = (link_watch_t){0};
-    self->status.pending = self->ring.pending = self->ping.pending = self->probe.pending = false;
-    bytes_clear (&self->probe.answer);
-    bytes_clear (&self->status.answer);
-    bytes_clear (&self->ring.answer);
-    bytes_clear (&self->ping.answer);
-    bundle_clear (&self->requests);
+    for (link_discovery_t *query = self->queries; query < self->queries + QUERY_COUNT; query++) {
+        query->pending = false;
+        bytes_clear (&query->answer);
+    }
     bytes_clear (&self->replies);
 }
 
@@ -151,27 +171,25 @@ int link_ask (link_t *self, const request_t *request)
     return rc;
 }
 
-/*  Sends the collected requests. If their connection has ended, they are dropped, because the
- *  dispatcher counts their tries as lost. */
 static void s_send_bundle (link_t *self)
 {
-    if (self->requests.count == 0)
+    bundle_t *requests = &link_edit_connection (self)->requests;
+    if (requests->count == 0)
         return;
-    if (self->requests_on == link_connection_id (self))
-        zmtp_send (self->zmtp, bundle_message (&self->requests));
-    bundle_reset (&self->requests);
+    zmtp_send (self->zmtp, bundle_message (requests));
+    bundle_reset (requests);
 }
 
 int link_submit (link_t *self, bytes_t request)
 {
-    uint64_t number = link_connection_id (self);
-    bool joins = self->corked && number != 0 && self->bundles_on == number &&
-                 self->bundle_count > 1 && request.size <= LIMIT_BUNDLED_BYTES;
-    if (!joins || self->requests_on != number || self->requests.count >= self->bundle_count ||
-        self->requests.buffer.size + request.size > BUNDLE_BYTES)
+    link_connection_t *connection = link_edit_connection (self);
+    bundle_t *requests = &connection->requests;
+    uint32_t max_count = connection->bundles ? connection->greeting.bundle_count : 0;
+    bool joins = self->corked && max_count > 1 && request.size <= LIMIT_BUNDLED_BYTES;
+    if (!joins || requests->count >= max_count ||
+        requests->buffer.size + request.size > BUNDLE_BYTES)
         s_send_bundle (self);
-    self->requests_on = number;
-    return joins && bundle_add (&self->requests, request) ? 0 : zmtp_send (self->zmtp, request);
+    return joins && bundle_add (requests, request) ? 0 : zmtp_send (self->zmtp, request);
 }
 
 void link_cork (link_t *self, bool corked)
@@ -184,17 +202,18 @@ void link_cork (link_t *self, bool corked)
 
 int link_receive (link_t *self, bytes_t *reply)
 {
-    if (self->replies_offset >= self->replies.size ||
-        self->replies_on != link_connection_id (self)) {
+    if (link_edit_connection (self)->unread_bytes == 0) {
         bytes_clear (&self->replies);
         int got = self->zmtp ? zmtp_receive (self->zmtp, reply) : 0;
         if (got <= 0 || !bundle_is_bundle (*reply))
             return got;
         self->replies = bytes_copy (reply->data, reply->size);
-        self->replies_offset = 0;
-        self->replies_on = link_connection_id (self);
+        link_edit_connection (self)->unread_bytes = reply->size;
     }
-    *reply = bundle_next (self->replies, &self->replies_offset);
+    link_connection_t *connection = link_edit_connection (self);
+    size_t offset = self->replies.size - connection->unread_bytes;
+    *reply = bundle_next (self->replies, &offset);
+    connection->unread_bytes = self->replies.size - MIN (offset, self->replies.size);
     return reply->size > 0 ? 1 : -1;
 }
 
@@ -203,17 +222,16 @@ int link_receive (link_t *self, bytes_t *reply)
  *  try. So an earlier, smaller offset stays, as far as this reply allows it. */
 void link_set_clock (link_t *self, uint64_t clock_ms, uint64_t sent_ms, uint64_t now_ms)
 {
+    link_connection_t *connection = link_edit_connection (self);
     uint64_t clock_lead_ms = clock_ms - sent_ms; /* modulo 2^64 if our clock is ahead */
-    if (self->clock_known_on == link_connection_id (self) &&
-        (int64_t) (clock_lead_ms - self->clock_lead_ms) > 0)
-        clock_lead_ms -= MIN (clock_lead_ms - self->clock_lead_ms, now_ms - sent_ms);
-    self->clock_known_on = link_connection_id (self);
-    self->clock_lead_ms = clock_lead_ms;
+    if (connection->has_clock && (int64_t) (clock_lead_ms - connection->clock_lead_ms) > 0)
+        clock_lead_ms -= MIN (clock_lead_ms - connection->clock_lead_ms, now_ms - sent_ms);
+    connection->has_clock = true;
+    connection->clock_lead_ms = clock_lead_ms;
 }
 
 uint64_t link_clock (const link_t *self, uint64_t time_ms)
 {
-    return self->clock_known_on != 0 && self->clock_known_on == link_connection_id (self)
-               ? time_ms + self->clock_lead_ms
-               : 0;
+    const link_connection_t *connection = link_connection (self);
+    return connection->id != 0 && connection->has_clock ? time_ms + connection->clock_lead_ms : 0;
 }

@@ -12,11 +12,11 @@ static uint64_t s_number (const json_t *row, const char *name)
 static void s_play (json_t *row)
 {
     /* Without a connection, a link's number is 0. */
-    link_t link = {.clock_known_on = json_is_null (json_object_get (row, "old")),
-                   .clock_lead_ms = s_number (row, "old")};
+    link_t link = {.connection.has_clock = !json_is_null (json_object_get (row, "old")),
+                   .connection.clock_lead_ms = s_number (row, "old")};
     link_set_clock (&link, s_number (row, "clock"), s_number (row, "sent"),
                     s_number (row, "received"));
-    cr_expect_eq (link.clock_lead_ms, s_number (row, "offset"));
+    cr_expect_eq (link.connection.clock_lead_ms, s_number (row, "offset"));
 }
 
 Test (link, clocks_follow_the_table)

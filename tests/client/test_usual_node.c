@@ -176,8 +176,6 @@ Test (usual_node, a_gateway_returns_to_a_node_that_has_restarted)
     s_client->current = 0;
     link_close (&s_client->links[1]);
     cr_assert_eq (link_open (&s_client->links[1]), 0);
-    s_client->usual.connection_id =
-        UINT64_MAX; /* A link that is opened anew counts from the start. */
     for (uint64_t end_ms = clock_now_ms () + PATIENCE_MS; s_client->current != 1;) {
         cr_assert_lt (clock_now_ms (), end_ms);
         link_connected (&s_client->links[1]);

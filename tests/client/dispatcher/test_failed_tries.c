@@ -526,7 +526,7 @@ Test (failed_tries, an_owner_that_has_timed_out_must_answer_a_new_greeting)
 {
     s_begin ("a");
     link_t *link = s_client->links;
-    link->greeting_answered_on = link_connection_id (link);
+    link_edit_connection (link)->greeting.answered = true;
     s_job.try.at_owner = true;
     s_time_out ();
     cr_expect (!greeting_is_answered (link));
@@ -588,8 +588,7 @@ Test (failed_tries, a_node_of_no_cluster_counts_as_unavailable_but_hides_no_repl
         s_begin ("a");
         link_t *link = s_client->links;
         link->host_cluster = 1;
-        link->named = (link_named_t){.connection_id = link_connection_id (link),
-                                     .membership = LINK_IN_NO_CLUSTER};
+        link_edit_connection (link)->named = (link_named_t){.membership = LINK_IN_NO_CLUSTER};
         s_job.status = i == 1 ? CW_OVERLOADED : CW_NO_NODE;
         s_job.skips_cluster_check = i == 2;
         s_time_out_held ();
@@ -648,7 +647,7 @@ Test (failed_tries, only_a_service_watches_a_job_for_one_node)
         TAILQ_INSERT_TAIL (&s_queue.flying, &s_job, queue);
         model.now_ms += TRY_SILENT_MS / 2;
         try_queue_watch (&s_queue, s_client->links, 1, s_client, model.now_ms, &(uint64_t){0});
-        cr_expect_eq (s_client->links[0].ping.pending, service);
+        cr_expect_eq (s_client->links[0].queries[QUERY_PING].pending, service);
         s_freeze (0);
         s_client->links[1].watch.answered_id = s_client->id + 1;
         cr_expect_eq (s_flying_expiry_ms (), service ? 0 : s_job.try.until_ms);
