@@ -1,6 +1,7 @@
 /*  replace.c - see replace.h. */
 #include "replace.h"
 
+#include <assert.h>
 #include <stdio.h>
 
 /*  If no node has explained why a read has failed, the job needs so much time to go on. A write
@@ -9,6 +10,7 @@
 
 void replace_init (replace_t *self, const cw_call_t *write, const cw_call_options_t *with)
 {
+    assert (self->condition != REPLACE_ABSENT);
     self->get = (cw_call_t){.op = CW_GET, .key = write->key, .options = write->options};
     self->field = with->field;
     self->times = with->keep_ttl;
@@ -48,7 +50,7 @@ static bool s_meets_condition (const replace_t *self)
     const cw_bytes_t context = {self->context.data, self->context.size};
     if (self->condition == REPLACE_SAME)
         return self->hash_of (self->get.key, context) == self->hash;
-    return self->condition != (self->found == CW_OK ? REPLACE_ABSENT : REPLACE_PRESENT);
+    return self->condition == REPLACE_ANY || self->found == CW_OK;
 }
 
 /*  Returns whether a request follows. `got` is NULL if the read has failed. */

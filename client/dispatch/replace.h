@@ -13,7 +13,8 @@
 #include "hot_key.h"
 #include "prior_read.h"
 
-/*  The read must meet this condition. With REPLACE_SAME, its context must have a certain hash. */
+/*  The read must meet this condition. With REPLACE_SAME, its context must have a certain hash.
+ *  No job has REPLACE_ABSENT, since only a conditional write keeps two creators apart. */
 typedef enum { REPLACE_ANY, REPLACE_ABSENT, REPLACE_PRESENT, REPLACE_SAME } replace_condition_t;
 
 typedef enum {

@@ -82,8 +82,10 @@ Test (prior_read, a_missed_floor_says_nothing_about_owners)
 Test (prior_read, a_write_with_a_condition_fails_with_its_read)
 {
     static const cw_status_t failures[] = {CW_INTERNAL, CW_UNAVAILABLE, CW_TIMEOUT};
-    for (replace_condition_t condition = REPLACE_ANY; condition <= REPLACE_SAME; condition++)
+    static const replace_condition_t conditions[] = {REPLACE_ANY, REPLACE_PRESENT, REPLACE_SAME};
+    for (size_t k = 0; k < sizeof conditions / sizeof *conditions; k++)
         for (size_t i = 0; i < sizeof failures / sizeof *failures; i++) {
+            replace_condition_t condition = conditions[k];
             replace_t replace = {.read = {.over_damage = true, .best_effort = true},
                                  .condition = condition};
             cw_status_t status = failures[i];
