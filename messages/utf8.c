@@ -33,10 +33,23 @@ void utf8_append (buffer_t *to, uint32_t code)
         buffer_append (to, &(uint8_t){(uint8_t) (0x80 | (code >> 6 * more & 0x3f))}, 1);
 }
 
+size_t utf8_skip_ascii (bytes_t run, size_t offset)
+{
+    const uint64_t ones = UINT64_MAX / 0xff;
+    for (uint64_t word; run.size - offset >= sizeof word; offset += sizeof word) {
+        memcpy (&word, run.data + offset, sizeof word);
+        if ((word | (word - ' ' * ones) | (word + ones)) & 0x80 * ones)
+            break;
+    }
+    while (offset < run.size && run.data[offset] >= ' ' && run.data[offset] < 0x7f)
+        offset++;
+    return offset;
+}
+
 bool utf8_is_text (bytes_t run)
 {
     uint32_t number;
-    for (size_t i = 0, size; i < run.size; i += size)
+    for (size_t i = 0, size; (i = utf8_skip_ascii (run, i)) < run.size; i += size)
         if ((size = utf8_character (run.data + i, run.size - i, &number)) == 0)
             return false;
     return true;

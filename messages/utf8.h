@@ -9,6 +9,8 @@
 /*  Decodes one character into `number`. Returns its size in bytes, or 0 for invalid UTF-8. */
 size_t utf8_character (const uint8_t *data, size_t size, uint32_t *number);
 void utf8_append (buffer_t *to, uint32_t code);
+/*  Returns the first offset, from `offset` on, that has no printable ASCII; or the size. */
+size_t utf8_skip_ascii (bytes_t run, size_t offset);
 /*  Whether all bytes are valid UTF-8. Control characters are valid. */
 bool utf8_is_text (bytes_t run);
 /*  Returns the size of the first character if it is printable, else 0. Characters that move the

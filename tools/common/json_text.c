@@ -1,17 +1,22 @@
 /*  json_text.c - see json_text.h. */
 #include "json_text.h"
 
-#include <ctype.h>
+#include <endian.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "messages/utf8.h"
 
-#define SPACE " \t\r\n"
-#define DIGITS "0123456789"
+#define ONES (UINT64_MAX / 0xff) /* a word with 1 in each byte */
+#define CHUNK_BYTES 2048u        /* that json_text_quote escapes at a time */
 
-/*  The letters after a backslash, and the characters that they stand for. */
-static const char s_letters[] = "\"\\/bfnrt", s_escaped[] = "\"\\/\b\f\n\r\t";
+/*  The byte for each letter after a backslash, and the letter for each byte that needs one. */
+static const uint8_t s_bytes[256] = {['"'] = '"',  ['\\'] = '\\', ['/'] = '/',  ['b'] = '\b',
+                                     ['f'] = '\f', ['n'] = '\n',  ['r'] = '\r', ['t'] = '\t'};
+static const uint8_t s_letters[256] = {['"'] = '"',  ['\\'] = '\\', ['\b'] = 'b', ['\f'] = 'f',
+                                       ['\n'] = 'n', ['\r'] = 'r',  ['\t'] = 't'};
 
 static void s_advance (bytes_t *rest, size_t size)
 {
@@ -20,7 +25,7 @@ static void s_advance (bytes_t *rest, size_t size)
 }
 
 /*  Takes the next character if it is one of `set`. */
-static bool s_take (bytes_t *rest, const char *set)
+static inline bool s_take (bytes_t *rest, const char *set)
 {
     for (; *set && rest->size > 0; set++)
         if (rest->data[0] == (uint8_t) *set) {
@@ -30,17 +35,23 @@ static bool s_take (bytes_t *rest, const char *set)
     return false;
 }
 
-static bool s_take_all (bytes_t *rest, const char *set)
+static bool s_take_digits (bytes_t *rest)
 {
     size_t size = rest->size;
-    while (s_take (rest, set))
-        ;
+    while (rest->size > 0 && rest->data[0] >= '0' && rest->data[0] <= '9')
+        s_advance (rest, 1);
     return rest->size < size;
 }
 
-static bool s_take_word (bytes_t *rest, const char *word)
+static inline void s_take_space (bytes_t *rest)
 {
-    bool found = bytes_begin (*rest, bytes_text (word));
+    while (rest->size > 0 && rest->data[0] <= ' ' && s_take (rest, " \t\r\n"))
+        ;
+}
+
+static inline bool s_take_word (bytes_t *rest, const char *word)
+{
+    bool found = json_text_is (*rest, *word) && bytes_begin (*rest, bytes_text (word));
     if (found)
         s_advance (rest, strlen (word));
     return found;
@@ -53,7 +64,7 @@ static bool s_take_unit (bytes_t *rest, uint32_t *unit)
     if (rest->size < 6 || !bytes_begin (*rest, bytes_text ("\\u")))
         return false;
     memcpy (digits, rest->data + 2, 4);
-    if (strspn (digits, DIGITS "abcdefABCDEF") != 4)
+    if (strspn (digits, "0123456789abcdefABCDEF") != 4)
         return false;
     *unit = (uint32_t) strtoul (digits, NULL, 16);
     s_advance (rest, 6);
@@ -62,13 +73,38 @@ static bool s_take_unit (bytes_t *rest, uint32_t *unit)
 
 /* ---- the grammar: each function takes its part, and returns NULL or the mistake ---- */
 
+/*  Returns the high bit of each byte of the word that equals this one. Both must be ASCII. */
+static uint64_t s_match (uint64_t word, uint8_t byte)
+{
+    return ~((word ^ byte * ONES) + 0x7f * ONES) & 0x80 * ONES;
+}
+
+/*  Takes some of a string, eight bytes at a time: printable ASCII, and the escape \" which JSON
+ *  inside a string has every few bytes. A quote stops it unless a backslash comes before. */
+static inline void s_take_plain (bytes_t *rest)
+{
+    size_t size = 0;
+    for (uint64_t word, backslashes = 0, stops = 0; !stops && rest->size - size >= sizeof word;) {
+        memcpy (&word, rest->data + size, sizeof word);
+        word = le64toh (word);
+        uint64_t escaped = backslashes >> 56;
+        backslashes = s_match (word, '\\');
+        stops = ((word | (word - ' ' * ONES)) & 0x80 * ONES) |
+                (s_match (word, '"') ^ (backslashes << 8 | escaped));
+        size += stops ? (size_t) __builtin_ctzll (stops) / 8 : sizeof word;
+    }
+    s_advance (rest, size - (size > 0 && rest->data[size - 1] == '\\'));
+}
+
 static const char *s_take_string (bytes_t *rest)
 {
     if (!s_take (rest, "\""))
         return "a name in double quotes is expected";
-    while (rest->size > 0) {
-        uint32_t code = rest->data[0];
-        size_t size = code < 0x80 ? 1 : utf8_character (rest->data, rest->size, &code);
+    for (s_take_plain (rest); rest->size > 0; s_take_plain (rest)) {
+        if (s_take (rest, "\""))
+            return NULL;
+        uint32_t code;
+        size_t size = utf8_character (rest->data, rest->size, &code);
         if (size == 0)
             return "a string is not UTF-8";
         if (code < ' ')
@@ -76,10 +112,9 @@ static const char *s_take_string (bytes_t *rest)
         if (code == '\\' && s_take_unit (rest, &(uint32_t){0}))
             continue;
         s_advance (rest, size);
-        if (code == '"')
-            return NULL;
-        if (code == '\\' && !s_take (rest, s_letters))
+        if (code == '\\' && (rest->size == 0 || !s_bytes[rest->data[0]]))
             return "a string has an invalid escape";
+        s_advance (rest, code == '\\');
     }
     return "a string is never closed";
 }
@@ -87,33 +122,33 @@ static const char *s_take_string (bytes_t *rest)
 static const char *s_take_number (bytes_t *rest)
 {
     s_take (rest, "-");
-    if (!s_take (rest, "0") && !s_take_all (rest, DIGITS))
+    if (!s_take (rest, "0") && !s_take_digits (rest))
         return "a value is expected";
-    if (s_take (rest, ".") && !s_take_all (rest, DIGITS))
+    if (s_take (rest, ".") && !s_take_digits (rest))
         return "a digit is expected";
     if (!s_take (rest, "eE"))
         return NULL;
     s_take (rest, "+-");
-    return s_take_all (rest, DIGITS) ? NULL : "a digit is expected";
+    return s_take_digits (rest) ? NULL : "a digit is expected";
 }
 
 /*  A member's name and its colon. */
 static const char *s_take_name (bytes_t *rest, bytes_t *name)
 {
-    s_take_all (rest, SPACE);
+    s_take_space (rest);
     *name = *rest;
     const char *mistake = s_take_string (rest);
     name->size -= rest->size;
     if (mistake)
         return mistake;
-    s_take_all (rest, SPACE);
+    s_take_space (rest);
     return s_take (rest, ":") ? NULL : "a colon is expected";
 }
 
 /*  It recurses, JSON_TEXT_MAX_DEPTH times at most. */
 static const char *s_take_value (bytes_t *rest, unsigned depth)
 {
-    s_take_all (rest, SPACE);
+    s_take_space (rest);
     if (json_text_is (*rest, '"'))
         return s_take_string (rest);
     bool object = s_take (rest, "{");
@@ -125,7 +160,7 @@ static const char *s_take_value (bytes_t *rest, unsigned depth)
     if (depth == JSON_TEXT_MAX_DEPTH)
         return "arrays and objects are nested too deeply";
     const char *end = object ? "}" : "]";
-    s_take_all (rest, SPACE);
+    s_take_space (rest);
     if (s_take (rest, end))
         return NULL;
     do {
@@ -134,7 +169,7 @@ static const char *s_take_value (bytes_t *rest, unsigned depth)
             mistake = s_take_value (rest, depth + 1);
         if (mistake)
             return mistake;
-        s_take_all (rest, SPACE);
+        s_take_space (rest);
     } while (s_take (rest, ","));
     if (s_take (rest, end))
         return NULL;
@@ -146,7 +181,7 @@ const char *json_text_check (bytes_t text, size_t *at)
     bytes_t rest = bytes_view (text.data, text.size);
     const char *mistake = s_take_value (&rest, 0);
     if (!mistake)
-        s_take_all (&rest, SPACE);
+        s_take_space (&rest);
     *at = text.size - rest.size;
     return mistake || rest.size == 0 ? mistake : "text follows the value";
 }
@@ -167,7 +202,7 @@ bool json_text_is (bytes_t value, char first)
 bool json_text_is_integer (bytes_t value)
 {
     s_take (&value, "-");
-    return s_take_all (&value, DIGITS) && value.size == 0;
+    return s_take_digits (&value) && value.size == 0;
 }
 
 json_text_items_t json_text_items (bytes_t value)
@@ -181,28 +216,43 @@ bool json_text_next (json_text_items_t *self)
     bytes_t *rest = &self->rest;
     bool object = self->name.size > 0 || json_text_is (*rest, '{');
     bool more = s_take (rest, "[{,");
-    s_take_all (rest, SPACE);
+    s_take_space (rest);
     if (!more || s_take (rest, "]}"))
         return false;
     if (object)
         s_take_name (rest, &self->name);
-    s_take_all (rest, SPACE);
+    s_take_space (rest);
     self->value = *rest;
     s_take_value (rest, 0);
     self->value.size -= rest->size;
-    s_take_all (rest, SPACE);
+    s_take_space (rest);
     return true;
+}
+
+/*  Moves what s_take_plain takes to a buffer that has room for it. */
+static void s_unescape_plain (buffer_t *to, bytes_t *rest)
+{
+    const uint8_t *at = rest->data;
+    uint8_t *end = to->data + to->size;
+    s_take_plain (rest);
+#pragma GCC unroll 8
+    for (const uint8_t *limit = rest->data; at < limit; at++) {
+        uint8_t byte = *end = *at;
+        end += byte != '\\';
+    }
+    to->size = (size_t) (end - to->data);
 }
 
 static bool s_unescape (buffer_t *to, bytes_t rest)
 {
-    while (rest.size > 0) {
+    buffer_reserve (to, rest.size);
+    for (s_unescape_plain (to, &rest); rest.size > 0; s_unescape_plain (to, &rest)) {
         uint32_t code, low;
         if (rest.data[0] != '\\') {
             buffer_append (to, rest.data, 1);
             s_advance (&rest, 1);
         } else if (!s_take_unit (&rest, &code)) {
-            buffer_append (to, s_escaped + (strchr (s_letters, rest.data[1]) - s_letters), 1);
+            buffer_append (to, &s_bytes[rest.data[1]], 1);
             s_advance (&rest, 2);
         } else if (code < 0xd800 || code > 0xdfff)
             utf8_append (to, code);
@@ -240,32 +290,42 @@ bool json_text_equals (bytes_t value, const char *text)
     return equal;
 }
 
+bool json_text_begins_with (bytes_t value, const char *name)
+{
+    bytes_t first;
+    return s_take (&value, "{") && !s_take_name (&value, &first) && json_text_equals (first, name);
+}
+
 void json_text_compact (buffer_t *to, bytes_t value)
 {
     while (value.size > 0) {
         bytes_t run = value;
-        while (value.size > 0 && !isspace (value.data[0]))
+        while (value.size > 0 && value.data[0] > ' ')
             if (value.data[0] == '"')
                 s_take_string (&value);
             else
                 s_advance (&value, 1);
         buffer_append (to, run.data, run.size - value.size);
-        s_take_all (&value, SPACE);
+        s_take_space (&value);
     }
 }
 
 void json_text_quote (buffer_t *to, bytes_t text)
 {
     buffer_append (to, "\"", 1);
-    for (size_t i = 0; i < text.size && !to->overflowed; i++) {
-        uint8_t byte = text.data[i];
-        const char *escaped = byte && byte != '/' ? strchr (s_escaped, byte) : NULL;
-        if (escaped)
-            buffer_append (to, (char[]){'\\', s_letters[escaped - s_escaped]}, 2);
-        else if (byte < ' ')
-            buffer_print (to, "\\u%04x", byte);
-        else
-            buffer_append (to, &byte, 1);
+    for (size_t i = 0; i < text.size && !to->overflowed;) {
+        char chunk[CHUNK_BYTES * sizeof "\\u0000"], *end = chunk;
+#pragma GCC unroll 4
+        for (size_t limit = MIN (text.size, i + CHUNK_BYTES); i < limit; i++) {
+            uint8_t byte = text.data[i], letter = s_letters[byte];
+            end[0] = (char) (letter ? '\\' : byte);
+            end[1] = (char) letter;
+            if (byte < ' ' && !letter)
+                end += snprintf (end, sizeof "\\u0000", "\\u%04x", byte);
+            else
+                end += 1 + (letter != 0);
+        }
+        buffer_append (to, chunk, (size_t) (end - chunk));
     }
     buffer_append (to, "\"", 1);
 }

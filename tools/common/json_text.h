@@ -40,6 +40,8 @@ bool json_text_next (json_text_items_t *self);
 bool json_text_bytes (bytes_t value, bytes_t *bytes);
 /*  Whether a value is the string `text`. */
 bool json_text_equals (bytes_t value, const char *text);
+/*  Whether a value is an object whose first member has this name. It reads no further. */
+bool json_text_begins_with (bytes_t value, const char *name);
 
 /*  Appends the value without white space between its tokens. */
 void json_text_compact (buffer_t *to, bytes_t value);

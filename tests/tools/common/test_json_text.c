@@ -1,4 +1,6 @@
 /*  test_json_text.c - the grammar of RFC 8259, and the bytes for which a value stands. */
+#include <jansson.h>
+
 #include "tests/tools/cases.h"
 #include "tools/common/json_text.h"
 
@@ -68,4 +70,32 @@ Test (json_text, walks_over_items)
         {"'[1]'", ""},
     };
     CASES_RUN (cases, s_walk);
+}
+
+/*  Strings are read eight bytes at a time, so each pair of pieces is tried at each offset. */
+Test (json_text, reads_and_writes_strings_as_jansson_does)
+{
+    static const char *const pieces[] = {"",     "\\\"", "\\\\", "\\n", "\\u0001", "é",   "\x7f",
+                                         "\\/]", "\"",   "\\",   "\t",  "\xff",    "\xa2"};
+    const size_t count = sizeof pieces / sizeof *pieces;
+    for (size_t i = 0; i < count * count * 18; i++) {
+        char text[64];
+        snprintf (text, sizeof text, "\"%.*s%s%s%s\"", (int) (i % 9), "########",
+                  pieces[i / 18 % count], pieces[i / 18 / count], i % 18 < 9 ? "" : "!!!!!!!!!");
+        json_t *wanted = json_loads (text, JSON_DECODE_ANY, NULL);
+        cr_assert_eq (!json_text_check (bytes_text (text), &(size_t){0}), !!wanted, "%s", text);
+        if (!wanted)
+            continue;
+        bytes_t bytes;
+        cr_assert (json_text_bytes (bytes_text (text), &bytes));
+        cr_expect (bytes_equal (bytes, bytes_text (json_string_value (wanted))), "%s", text);
+        buffer_t quoted = {.maximum = sizeof text};
+        json_text_quote (&quoted, bytes);
+        char *dumped = json_dumps (wanted, JSON_ENCODE_ANY);
+        cr_expect (bytes_equal (buffer_view (&quoted), bytes_text (dumped)), "%s", text);
+        free (dumped);
+        buffer_clear (&quoted);
+        bytes_clear (&bytes);
+        json_decref (wanted);
+    }
 }

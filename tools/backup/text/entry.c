@@ -268,7 +268,7 @@ static char *s_read_base64 (bytes_t coded, const char *name, bytes_t *bytes)
 static bytes_t s_unwrap (bytes_t json)
 {
     json_text_items_t at = json_text_items (json);
-    bool wrapped = json_text_next (&at) && json_text_equals (at.name, "base64") &&
+    bool wrapped = json_text_begins_with (json, "base64") && json_text_next (&at) &&
                    !json_text_is (at.value, 'n') && !json_text_next (&at);
     return wrapped ? at.value : bytes_view (NULL, 0);
 }

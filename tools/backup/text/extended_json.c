@@ -8,7 +8,7 @@
 bytes_t extended_json_unwrap (bytes_t json, const char *name)
 {
     json_text_items_t at = json_text_items (json);
-    if (!json_text_is (json, '{') || !json_text_next (&at) || !json_text_equals (at.name, name))
+    if (!json_text_begins_with (json, name) || !json_text_next (&at))
         return json;
     bytes_t value = at.value;
     return json_text_next (&at) ? json : value;

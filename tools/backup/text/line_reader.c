@@ -83,9 +83,11 @@ bool line_reader_next (line_reader_t *self, bytes_t *piece)
     const char *start = self->text + self->text_at, *at = start;
     const char *end = self->text + self->text_size;
     self->line_number += self->line_ended && !(self->last_byte == '\r' && *at == '\n');
-    do
-        self->last_byte = *at++;
-    while (at < end && self->last_byte != '\n' && (self->last_byte != '\r' || *at == '\n'));
+    const char *line_feed = memchr (start, '\n', (size_t) (end - start));
+    end = line_feed ? line_feed + 1 : end;
+    const char *carriage = memchr (start, '\r', (size_t) (end - start));
+    at = carriage && carriage + 1 != line_feed ? carriage + 1 : end;
+    self->last_byte = at[-1];
     *piece = bytes_view (start, (size_t) (at - start));
     if (self->line_number == 1 && self->line_ended && bytes_begin (*piece, bytes_text (UTF8_BOM)))
         *piece = bytes_view (piece->data + 3, piece->size - 3);
