@@ -94,7 +94,7 @@ static void s_check (many_t *self, size_t index)
 }
 
 /*  Runs the valid calls. */
-static void s_run (many_t *self, size_t count)
+static void s_run (many_t *self, size_t count, const many_options_t *how)
 {
     cw_client_t *client = self->client;
     const dispatcher_options_t options = {.prepare = s_prepare,
@@ -102,6 +102,7 @@ static void s_run (many_t *self, size_t count)
                                           .persists = true,
                                           .batch = true,
                                           .bulk = true,
+                                          .answer_bytes = how->answer_bytes,
                                           .owners = DISPATCHER_OWNERS_COUNT};
     dispatcher_t *dispatcher = dispatcher_new (client, &options);
     dispatcher_cork (dispatcher, true);
@@ -118,6 +119,8 @@ static void s_run (many_t *self, size_t count)
             dispatcher_wait (dispatcher, UINT64_MAX);
             dispatcher_cork (dispatcher, true);
         }
+        if (job && how->ended)
+            how->ended (how->argument);
     }
     dispatcher_cork (dispatcher, false);
     dispatcher_destroy (&dispatcher);
@@ -131,21 +134,21 @@ size_t cw_many (cw_client_t *self, cw_call_t *calls, size_t count)
 size_t cw_many_with (cw_client_t *self, cw_call_t *calls, const cw_call_options_t *with,
                      size_t count)
 {
-    return many_run (self, calls, with, count, NULL, NULL);
+    return many_run (self, calls, with, count, (many_options_t){0});
 }
 
 size_t many_run (cw_client_t *self, cw_call_t *calls, const cw_call_options_t *with, size_t count,
-                 many_failure_t *failures, replace_t **replaces)
+                 many_options_t how)
 {
     assert (self && (calls || count == 0));
-    many_t many = {.client = self, .calls = calls, .with = with, .failures = failures};
+    many_t many = {.client = self, .calls = calls, .with = with, .failures = how.failures};
     many.states = memory_new (count, sizeof *many.states);
     /* Before the time-out starts: checking a million calls takes long on a busy machine. */
     for (size_t i = 0; i < count; i++)
         s_check (&many, i);
-    for (size_t i = 0; replaces && i < count; i++)
-        many.states[i].job.replace = replaces[i];
-    s_run (&many, count);
+    for (size_t i = 0; how.replaces && i < count; i++)
+        many.states[i].job.replace = how.replaces[i];
+    s_run (&many, count, &how);
     free (many.states);
     self->error[0] = 0;
     if (many.failed)

@@ -9,9 +9,17 @@ typedef struct {
     reason_t reason;
 } many_failure_t;
 
-/*  Like cw_many_with. `failures` is NULL, or has one element for each call. That of a failed call
- *  is set, and the others are unchanged. `replaces` is NULL, or has the `replace` of each job. */
+/*  Each member may be zero. */
+typedef struct {
+    many_failure_t *failures;       /* one for each call; only that of a failed call is set */
+    replace_t **replaces;           /* the `replace` of each job */
+    size_t answer_bytes;            /* as in dispatcher_options_t */
+    void (*ended) (void *argument); /* is called after each call, and may clear results */
+    void *argument;
+} many_options_t;
+
+/*  Like cw_many_with. */
 size_t many_run (cw_client_t *self, cw_call_t *calls, const cw_call_options_t *with, size_t count,
-                 many_failure_t *failures, replace_t **replaces);
+                 many_options_t how);
 
 #endif

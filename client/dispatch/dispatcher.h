@@ -44,6 +44,8 @@ typedef struct {
     /* Requests go to owners (owners.h), and share bundles while the dispatcher is corked. */
     bool bulk;
     size_t owners; /* the max number of links to owners, beside the given links */
+    /* The likely size of a read's reply. With 0, few reads are in flight until some have ended. */
+    size_t answer_bytes;
 } dispatcher_options_t;
 
 /*  How a job ended. All of it is valid until the next dispatcher_next or dispatcher_wake. */

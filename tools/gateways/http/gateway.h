@@ -39,11 +39,11 @@ typedef struct gateway {
     health_checks_t checks;
     watches_t watches;
     gateway_counts_t counts;
-    histogram_t latencies; /* since the last report */
-    size_t exchanges;      /* requests in progress */
-    size_t suspended;      /* the number of requests that wait for the store */
-    size_t held_bytes;     /* of the values that requests hold */
-    bool stopping;         /* the server accepts no more connections */
+    histogram_t latencies;    /* since the last report */
+    size_t exchanges;         /* requests in progress */
+    size_t suspended;         /* the number of requests that wait for the store */
+    atomic_size_t held_bytes; /* of the values that requests hold; workers read it */
+    bool stopping;            /* the server accepts no more connections */
 } gateway_t;
 
 /*  Binds `listen`. Returns COMMAND_DONE, or prints the error and returns the exit status. Always

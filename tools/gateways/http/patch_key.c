@@ -72,7 +72,7 @@ static void s_run (task_t *task, cw_client_t *client)
         return;
     *item = (tagged_call_t){.call = self->order.call, .with = self->order.with, .tag = self->tag};
     self->tag = (tag_t){0};
-    tagged_call_run (client, item, 1);
+    tagged_call_run (client, item, 1, SIZE_MAX, 0);
     self->order.call.status = item->call.status;
     snprintf (self->order.why, sizeof self->order.why, "%s", item->why ? item->why : "");
     self->order.reason = item->reason;

@@ -29,12 +29,30 @@ static bool s_is_over (const tagged_call_t *item)
            !item->with.if_unchanged.data;
 }
 
+/*  The calls that go to the store together. */
+typedef struct {
+    cw_call_t calls[TAGGED_CALL_COUNT];
+    size_t count, room_bytes, answer_bytes;
+} batch_t;
+
+/*  Replies come in any order, and their sizes are not known before. So this follows each one. */
+static void s_drop_surplus (void *argument)
+{
+    batch_t *batch = argument;
+    size_t bytes = 0;
+    for (cw_call_t *call = batch->calls; call < batch->calls + batch->count; call++)
+        if (bytes < batch->room_bytes)
+            bytes += call->result.reply.size;
+        else if (call->op == CW_GET)
+            cw_result_clear (&call->result);
+}
+
 /*  With REPLACE_READING, sends the reads of all writes that need a context. With REPLACE_HELD,
  *  sends those writes together with all other calls, so that the order of the request is kept. */
-static void s_carry_out (cw_client_t *client, tagged_call_t *items, size_t count,
+static void s_carry_out (cw_client_t *client, tagged_call_t *items, size_t count, batch_t *batch,
                          replace_phase_t phase)
 {
-    cw_call_t calls[TAGGED_CALL_COUNT];
+    cw_call_t *calls = batch->calls;
     cw_call_options_t with[TAGGED_CALL_COUNT];
     replace_t *replaces[TAGGED_CALL_COUNT];
     tagged_call_t *chosen[TAGGED_CALL_COUNT];
@@ -52,8 +70,10 @@ static void s_carry_out (cw_client_t *client, tagged_call_t *items, size_t count
         replaces[due] = replace;
         chosen[due++] = item;
     }
+    batch->count = due;
     if (due > 0)
-        many_run (client, calls, with, due, failures, replaces);
+        many_run (client, calls, with, due,
+                  (many_options_t){failures, replaces, batch->answer_bytes, s_drop_surplus, batch});
     for (size_t i = 0; i < due; i++) {
         free (chosen[i]->why);
         chosen[i]->why = failures[i].message;
@@ -64,7 +84,8 @@ static void s_carry_out (cw_client_t *client, tagged_call_t *items, size_t count
     }
 }
 
-void tagged_call_run (cw_client_t *client, tagged_call_t *items, size_t count)
+void tagged_call_run (cw_client_t *client, tagged_call_t *items, size_t count, size_t room_bytes,
+                      size_t answer_bytes)
 {
     for (tagged_call_t *item = items; item < items + count; item++) {
         item->call.options.context = (cw_bytes_t){item->tag.context.data, item->tag.context.size};
@@ -79,8 +100,9 @@ void tagged_call_run (cw_client_t *client, tagged_call_t *items, size_t count)
                         .hash_of = seen_hash};
         replace_init (&item->replace, &item->call, &item->with);
     }
-    s_carry_out (client, items, count, REPLACE_READING);
-    s_carry_out (client, items, count, REPLACE_HELD);
+    batch_t batch = {.room_bytes = room_bytes, .answer_bytes = answer_bytes};
+    s_carry_out (client, items, count, &batch, REPLACE_READING);
+    s_carry_out (client, items, count, &batch, REPLACE_HELD);
     for (tagged_call_t *item = items; item < items + count; item++)
         if (item->call.result.stale) {
             item->call.status = CW_UNAVAILABLE;

@@ -9,7 +9,7 @@
 #include "input.h"
 #include "tag.h"
 
-#define TAGGED_CALL_COUNT 64u
+#define TAGGED_CALL_COUNT 256u
 
 typedef struct {
     cw_call_t call;
@@ -23,8 +23,10 @@ typedef struct {
     reason_t reason; /* of the last request, if it failed */
 } tagged_call_t;
 
-/*  Runs TAGGED_CALL_COUNT calls at most. */
-void tagged_call_run (cw_client_t *client, tagged_call_t *items, size_t count);
+/*  Runs TAGGED_CALL_COUNT calls at most. A get has an empty result if the replies to the items
+ *  before it have `room_bytes` or more. `answer_bytes` is the likely size of a reply, or 0. */
+void tagged_call_run (cw_client_t *client, tagged_call_t *items, size_t count, size_t room_bytes,
+                      size_t answer_bytes);
 /*  The tag of a successful call; the caller frees it. `shown` is the JSON of a get, or NULL. */
 char *tagged_call_tag (cw_client_t *client, const tagged_call_t *item, const json_t *shown);
 void tagged_call_clear (tagged_call_t *item);
