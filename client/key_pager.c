@@ -161,6 +161,33 @@ cw_status_t key_pager_next_from (key_pager_t *self, cw_client_t *client, key_pre
     return CW_OK;
 }
 
+/*  Returns how many partitions to ask at once, after the last ones have taken this time. In a large
+ *  store a page is slow, and many of them would time out behind each other. */
+static size_t s_next_width (const cw_client_t *client, size_t width, uint64_t took_ms)
+{
+    bool quick = took_ms <= (uint64_t) client->timeout_ms / QUICK_SHARE;
+    return quick ? MIN (2 * width, KEY_PREFETCH_COUNT) : MAX (width / 2, 1);
+}
+
+cw_status_t key_pager_next_ahead (key_pager_t *self, cw_client_t *client, key_prefetch_t *prefetch,
+                                  uint32_t partitions, cw_page_t *page)
+{
+    uint64_t began_ms = clock_now_ms ();
+    bool asks = prefetch->taken == prefetch->count && self->after.size == 0;
+    if (asks && self->width > 1)
+        key_pager_prefetch (self, client, prefetch,
+                            MIN (self->width, partitions - self->partition));
+    bool prefetched = prefetch->taken < prefetch->count && self->after.size == 0;
+    cw_status_t status = key_pager_next_from (self, client, prefetch, page);
+    if (asks)
+        self->width = s_next_width (client, MAX (self->width, 1), clock_now_ms () - began_ms);
+    if (status == CW_OK || !prefetched)
+        return status;
+    key_prefetch_clear (prefetch); /* The other requests may have been the cause. */
+    self->width = 1;
+    return CW_OK;
+}
+
 /* ---- the public calls ---- */
 
 cw_status_t cw_keys_with_prefix (cw_client_t *self, uint32_t partition, cw_bytes_t prefix,
@@ -180,14 +207,6 @@ cw_status_t cw_keys (cw_client_t *self, uint32_t partition, cw_bytes_t after, un
     return cw_keys_with_prefix (self, partition, (cw_bytes_t){0}, after, limit, page);
 }
 
-/*  Returns how many partitions to ask at once, after the last ones have taken this time. In a large
- *  store a page is slow, and many of them would time out behind each other. */
-static size_t s_next_width (const cw_client_t *client, size_t width, uint64_t took_ms)
-{
-    bool quick = took_ms <= (uint64_t) client->timeout_ms / QUICK_SHARE;
-    return quick ? MIN (2 * width, KEY_PREFETCH_COUNT) : MAX (width / 2, 1);
-}
-
 cw_status_t cw_each_key (cw_client_t *self, const void *prefix, size_t prefix_size,
                          cw_visit_t *visit, void *argument)
 {
@@ -196,22 +215,9 @@ cw_status_t cw_each_key (cw_client_t *self, const void *prefix, size_t prefix_si
     key_prefetch_t prefetch = {0};
     cw_page_t page = {0};
     uint32_t partitions = 0;
-    size_t width = 1;
     cw_status_t status = key_pager_count (self, &partitions);
     for (bool wanted = true; wanted && status == CW_OK && pager.partition < partitions;) {
-        uint64_t began_ms = clock_now_ms ();
-        bool asks = prefetch.taken == prefetch.count && pager.after.size == 0;
-        if (asks && width > 1)
-            key_pager_prefetch (&pager, self, &prefetch, MIN (width, partitions - pager.partition));
-        bool prefetched = prefetch.taken < prefetch.count && pager.after.size == 0;
-        status = key_pager_next_from (&pager, self, &prefetch, &page);
-        if (asks)
-            width = s_next_width (self, width, clock_now_ms () - began_ms);
-        if (status != CW_OK && prefetched) { /* The other requests may have been the cause. */
-            key_prefetch_clear (&prefetch);
-            width = 1;
-            status = CW_OK;
-        }
+        status = key_pager_next_ahead (&pager, self, &prefetch, partitions, &page);
         for (size_t i = 0; i < page.count && wanted; i++)
             wanted = visit (argument, page.keys[i].data, page.keys[i].size) == 0;
     }

@@ -11,6 +11,7 @@ typedef struct {
     unsigned limit;
     uint32_t partition; /* advances after each partition's last page */
     bytes_t after;      /* the cursor, which the caller frees after the listing */
+    size_t width;       /* the partitions that key_pager_next_ahead asks at once; begins with 0 */
 } key_pager_t;
 
 #define KEY_PREFETCH_COUNT 32u /* max partitions that are asked at once */
@@ -34,6 +35,10 @@ void key_pager_prefetch (const key_pager_t *self, cw_client_t *client, key_prefe
  *  while that lasts. Such a page is valid until `prefetch` is replaced or cleared. */
 cw_status_t key_pager_next_from (key_pager_t *self, cw_client_t *client, key_prefetch_t *prefetch,
                                  cw_page_t *page);
+/*  Works like key_pager_next_from, and prefetches more of the ring's `partitions` while pages are
+ *  quick. If a prefetched page has failed, `page` is empty, and the next call asks for it alone. */
+cw_status_t key_pager_next_ahead (key_pager_t *self, cw_client_t *client, key_prefetch_t *prefetch,
+                                  uint32_t partitions, cw_page_t *page);
 void key_prefetch_clear (key_prefetch_t *self);
 
 /*  Returns the request for the next page. This function and the next one are the steps of

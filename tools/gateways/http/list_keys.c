@@ -53,6 +53,29 @@ static int s_read_cursor (listing_t *listing, bytes_t text)
 
 /* ---- building a page, in a worker thread ---- */
 
+/*  Appends the keys of the store's next page. */
+static cw_status_t s_list (listing_t *self, cw_client_t *client, key_prefetch_t *prefetch,
+                           json_t *keys)
+{
+    key_pager_t *pager = &self->pager;
+    cw_page_t page = {0};
+    uint32_t partition = pager->partition;
+    bool prefetched = prefetch->taken < prefetch->count && pager->after.size == 0;
+    pager->limit = (unsigned) MIN (self->limit - json_array_size (keys), LISTING_KEYS);
+    cw_status_t status = key_pager_next_ahead (pager, client, prefetch, self->partitions, &page);
+    if (prefetched && page.count > pager->limit) { /* It was asked for when more room was left. */
+        bytes_clear (&pager->after);
+        *pager = (key_pager_t){.prefix = pager->prefix, .partition = partition};
+        cw_page_clear (&page);
+        key_prefetch_clear (prefetch);
+    }
+    for (size_t i = 0; i < page.count; i++)
+        json_array_append_new (
+            keys, print_json_bytes (bytes_view (page.keys[i].data, page.keys[i].size)));
+    cw_page_clear (&page);
+    return status;
+}
+
 static void s_run (task_t *task, cw_client_t *client)
 {
     exchange_t *exchange = (exchange_t *) task;
@@ -61,19 +84,16 @@ static void s_run (task_t *task, cw_client_t *client)
         exchange_note_late (exchange);
         return;
     }
-    cw_page_t page = {0};
+    key_prefetch_t prefetch = {0};
     json_t *keys = json_array ();
     uint64_t until_ms = clock_now_ms () + LISTING_MS;
     cw_status_t status = key_pager_count (client, &self->partitions);
     while (status == CW_OK && self->pager.partition < self->partitions &&
-           json_array_size (keys) < self->limit && clock_now_ms () < until_ms) {
-        self->pager.limit = (unsigned) MIN (self->limit - json_array_size (keys), LISTING_KEYS);
-        status = key_pager_next (&self->pager, client, &page);
-        for (size_t i = 0; i < page.count; i++)
-            json_array_append_new (
-                keys, print_json_bytes (bytes_view (page.keys[i].data, page.keys[i].size)));
-    }
-    cw_page_clear (&page);
+           json_array_size (keys) < self->limit &&
+           (clock_now_ms () < until_ms ||
+            (prefetch.taken < prefetch.count && !self->pager.after.size)))
+        status = s_list (self, client, &prefetch, keys);
+    key_prefetch_clear (&prefetch);
     char *next = self->pager.partition < self->partitions ? s_write_cursor (self) : NULL;
     exchange_write_json (exchange, json_pack ("{s:o,s:s?}", "keys", keys, "next", next));
     free (next);
