@@ -24,9 +24,7 @@ cw_status_t cw_set (cw_client_t *self, const void *key, size_t key_size, const v
     return cw_set_with (self, key, key_size, value, value_size, NULL, NULL, NULL);
 }
 
-/*  Returns the fields that the changes name, or none if the write needs the whole key's context. The
- *  caller frees the items. */
-static key_name_list_t s_changed_fields (const cw_change_t *changes, size_t count)
+key_name_list_t short_changed_fields (const cw_change_t *changes, size_t count)
 {
     if (count == 0 || count > NAMES_COUNT)
         return (key_name_list_t){0};
@@ -49,7 +47,7 @@ cw_status_t short_replace (cw_client_t *self, cw_call_t call, cw_call_options_t 
         replace.hot.repeatable &= more.changes[i].op != CW_ADD;
     call.options.context = (cw_bytes_t){0};
     if (narrow)
-        replace.names = s_changed_fields (more.changes, more.changes_count);
+        replace.names = short_changed_fields (more.changes, more.changes_count);
     cw_status_t status = single_replace (self, call, more, &replace, result);
     free (replace.names.items);
     return status;

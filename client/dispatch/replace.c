@@ -39,6 +39,8 @@ void replace_prepare (replace_t *self, data_request_t *prepared)
     data_request_add_options (prepared, &with);
     if (self->fields)
         data_request_select (prepared, self->names, self->names.count > 0);
+    if (self->names.count > 0 && self->spare_shares > 0)
+        GIVE (request, request, limit, self->spare_shares);
     if (self->read.lowered)
         GIVE (request, request, r, 1);
     if (quorum.size)
@@ -62,6 +64,7 @@ static bool s_take_read (replace_t *self, cw_status_t *status, const get_reply_t
     bytes_clear (&self->context);
     if (got && verdict != PRIOR_WRITE_BLIND)
         self->context = bytes_copy (got->context.data, got->context.size);
+    self->narrow = got && got->narrow;
     self->siblings = got ? got->values.count : 0;
     self->found = !got && self->read.absence.level >= ABSENCE_DOUBTFUL ? CW_NOT_FOUND : *status;
     self->unread =

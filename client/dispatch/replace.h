@@ -33,6 +33,7 @@ typedef struct replace {
     /* If not empty, all fields that the write changes. The read is then narrow, and the context in
      * the write's reply suits no write of other fields. Borrowed. */
     key_name_list_t names;
+    uint32_t spare_shares; /* With up to so many shares of other counters, it is not narrow. */
     replace_condition_t condition;
     uint64_t hash, (*hash_of) (cw_bytes_t key, cw_bytes_t context);
     /* After `hot.deadline_ms`, no write begins if this says that nobody waits. May be NULL. */
@@ -40,6 +41,7 @@ typedef struct replace {
     /* Results, of the last read: */
     replace_phase_t phase;
     bool unread; /* No owner has answered, so the write leaves siblings */
+    bool narrow; /* The context lacks the counters of other fields. */
     cw_status_t found;
     size_t siblings;   /* that a put replaces */
     size_t read_bytes; /* of the read's reply */

@@ -30,6 +30,7 @@ EXTRA_DIST += \
 	%D%/lib/key_states.py \
 	%D%/lib/load.py \
 	%D%/lib/machine.py \
+	%D%/lib/meter.py \
 	%D%/lib/name_server.py \
 	%D%/lib/network.py \
 	%D%/lib/node_packages.py \

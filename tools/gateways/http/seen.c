@@ -92,6 +92,17 @@ uint64_t seen_hash (cw_bytes_t key, cw_bytes_t context)
     return hash;
 }
 
+bytes_t seen_mark_no_shares (cw_bytes_t key, cw_bytes_t context)
+{
+    seen_t self;
+    if (s_open (&self, key, context))
+        return s_view (context);
+    self.given.times.shares = bytes_text (SHORT_CONTEXT_NO_SHARES);
+    bytes_t sealed = short_context_trim (&self.given);
+    s_clear (&self);
+    return sealed;
+}
+
 bool seen_lacks_shares (const cw_call_t *write)
 {
     seen_t self;

@@ -14,6 +14,8 @@
 char *seen_tag (cw_bytes_t key, cw_bytes_t context, uint64_t digest);
 uint64_t seen_hash (cw_bytes_t key, cw_bytes_t context);
 
+/*  Marks a context that lacks shares, as seen_tag does. The caller clears the result. */
+bytes_t seen_mark_no_shares (cw_bytes_t key, cw_bytes_t context);
 /*  Whether seen_tag has left shares out of the write's context. */
 bool seen_lacks_shares (const cw_call_t *write);
 /*  Reads the key, and gives the write a context with the shares that seen_tag has left out, which

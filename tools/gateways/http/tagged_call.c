@@ -5,14 +5,19 @@
 #include <string.h>
 
 #include "client/many.h"
+#include "client/short.h"
 #include "messages/memory.h"
 #include "seen.h"
 #include "siblings_body.h"
+
+/*  A tag has no room for more shares of counters than this, so a write need not read them. */
+#define TAG_SHARES_COUNT (LIMIT_HTTP_TAG_BYTES / 12)
 
 void tagged_call_clear (tagged_call_t *item)
 {
     cw_result_clear (&item->call.result);
     bytes_clear (&item->replace.context);
+    free (item->replace.names.items);
     input_clear (&item->input);
     cw_fields_clear (&item->fields);
     tag_clear (&item->tag);
@@ -97,7 +102,11 @@ void tagged_call_run (cw_client_t *client, tagged_call_t *items, size_t count, s
             (replace_t){.read.over_damage = true,
                         .condition = item->tag.kind == TAG_HASH ? REPLACE_SAME : REPLACE_ANY,
                         .hash = item->tag.hash,
-                        .hash_of = seen_hash};
+                        .hash_of = seen_hash,
+                        .spare_shares = TAG_SHARES_COUNT};
+        if (item->tag.kind == TAG_NONE)
+            item->replace.names =
+                short_changed_fields (item->with.changes, item->with.changes_count);
         replace_init (&item->replace, &item->call, &item->with);
     }
     batch_t batch = {.room_bytes = room_bytes, .answer_bytes = answer_bytes};
@@ -127,12 +136,18 @@ static uint64_t s_digest (const tagged_call_t *item, const json_t *shown)
 
 char *tagged_call_tag (cw_client_t *client, const tagged_call_t *item, const json_t *shown)
 {
-    const cw_call_t *call = &item->call;
-    bytes_t context = shown || tag_holds (call->result.context.size)
-                          ? bytes_view (call->result.context.data, call->result.context.size)
-                          : seen_shorten (client, call, item->with.field);
+    cw_call_t call = item->call;
+    bytes_t marked = {0};
+    if (item->replace.narrow) {
+        marked = seen_mark_no_shares (call.key, call.result.context);
+        call.result.context = (cw_bytes_t){marked.data, marked.size};
+    }
+    bytes_t context = shown || tag_holds (call.result.context.size)
+                          ? bytes_view (call.result.context.data, call.result.context.size)
+                          : seen_shorten (client, &call, item->with.field);
     char *tag =
-        seen_tag (call->key, (cw_bytes_t){context.data, context.size}, s_digest (item, shown));
+        seen_tag (call.key, (cw_bytes_t){context.data, context.size}, s_digest (item, shown));
     bytes_clear (&context);
+    bytes_clear (&marked);
     return tag;
 }
