@@ -11,7 +11,7 @@ endif
 	%D%/runner.c %D%/runner.h \
 	%D%/search.c %D%/search.h
 %C%_sim_CPPFLAGS = $(AM_CPPFLAGS) -DKNOWN_FAILURES='"$(abs_srcdir)/tests/known-failures"'
-%C%_sim_LDADD = libstories.a $(tools_libraries) $(node_libraries)
+%C%_sim_LDADD = libstories.a libsimulator.a $(tools_libraries) $(node_libraries)
 EXTRA_DIST += %D%/broken \
 	%D%/README.md \
 	%D%/broken.sh \

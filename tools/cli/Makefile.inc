@@ -4,7 +4,7 @@ libtools_a_SOURCES += \
 	%D%/broadcast.c %D%/broadcast.h \
 	%D%/cluster_monitor.c %D%/cluster_monitor.h \
 	%D%/cmd_shell.c \
-	%D%/command.c %D%/command.h \
+	%D%/command.c %D%/command.h %D%/command_output.c \
 	%D%/connect.c %D%/connect.h \
 	%D%/contact.c %D%/contact.h \
 	%D%/decided.c %D%/decided.h \

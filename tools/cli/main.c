@@ -125,11 +125,7 @@ static command_exit_t s_run (const command_t *command, options_t *options)
     bool has_json = command->json || (command->has_json && command->has_json (options));
     if (options->json && !has_json) /* With --json, every command prints some JSON. */
         print_json_line (json_pack ("{s:b}", "done", result == COMMAND_DONE), stdout, 2);
-    if ((fflush (stdout) || ferror (stdout)) && result == COMMAND_DONE) {
-        command_say ("standard output cannot be written: %s", strerror (errno));
-        return COMMAND_REFUSED;
-    }
-    return result;
+    return command_flush (result);
 }
 
 static command_exit_t s_dispatch (options_t *options)

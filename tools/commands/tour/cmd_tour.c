@@ -1,8 +1,6 @@
 /*  cmd_tour.c - `cartwheel tour`: executes the tour's program from this program's folder. */
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -10,33 +8,16 @@
 #include "tools/cli/command.h"
 #include "messages/memory.h"
 #include "store/thread_limit.h"
-#include "tools/common/print.h"
-
-/*  Returns only if that folder has no such program. */
-static void s_become (const char *name, char *const *arguments)
-{
-    char own[4096];
-    ssize_t size = readlink ("/proc/self/exe", own, sizeof own - 1);
-    own[size > 0 ? size : 0] = '\0';
-    char *slash = strrchr (own, '/');
-    char *program =
-        print_format ("%.*s/%s", slash ? (int) (slash - own) : 1, slash ? own : ".", name);
-    execv (program, arguments);
-    free (program);
-}
 
 static command_exit_t s_become_tour (const options_t *options)
 {
     const char **arguments = memory_new (options->count + 2, sizeof *arguments);
-    arguments[0] = "tour";
+    arguments[0] = "cartwheel-tour";
     for (size_t i = 0; i < options->count; i++)
         arguments[1 + i] = options->arguments[i];
-    s_become ("cartwheel-tour", (char *const *) arguments);
-    s_become ("tour", (char *const *) arguments); /* in the folder of a build */
-    command_say ("cartwheel-tour, which belongs beside this program, cannot be run: %s",
-                 strerror (errno));
+    command_exit_t result = command_execute (arguments, "tour");
     free (arguments);
-    return COMMAND_REFUSED;
+    return result;
 }
 
 /*  With --json the tour runs as a child that writes to standard error, so standard output has only

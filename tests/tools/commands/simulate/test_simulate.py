@@ -6,13 +6,16 @@ Environment: CARTWHEEL names the node's program; CARTWHEEL_BUILD the folder that
 import json
 import os
 import shutil
+import subprocess
 import tempfile
+from pathlib import Path
 
 import harness
-from commands import ABSENT, DONE, USAGE, Ran
+from commands import ABSENT, DONE, PROGRAM, REFUSED, USAGE, Ran
 from harness import config_text
 from sources import SOURCE
 
+BUILD = os.path.dirname(PROGRAM)
 CONFIG = os.path.join(SOURCE, "config")
 GOOD = "Clients saw no error, and nothing that was acknowledged is lost."
 
@@ -127,6 +130,28 @@ class Simulate(harness.Case):
         self.assertEqual((ran.status, ran.out), (USAGE, b""), ran)
         self.assertRegex(ran.err, r"(?m)^cartwheel: ")
         self.assertIn(word, ran.err)
+
+    def test_only_its_own_program_has_the_simulator_and_the_actors(self):
+        """`cartwheel` is the program of the gateways."""
+        def functions(file):
+            lines = subprocess.check_output(["nm", "-A", "--defined-only", os.path.join(BUILD, file)], text=True).splitlines()
+            kinds = "T" if file.endswith(".a") else "Tt"  # a linker may make them local
+            return [(place.split(":")[-2], name) for place, kind, name in (line.rsplit(None, 2) for line in lines) if kind in kinds]
+
+        actors = {path.stem + ".o" for path in Path(SOURCE, "actors").rglob("*.c") if "runtime" not in path.relative_to(SOURCE).parts}
+        for names in ({name for _, name in functions("libsimulator.a")},
+                      {name for member, name in functions("libcore.a") if member in actors}):
+            self.assertTrue(names & {name for _, name in functions("cartwheel-simulate")})
+            self.assertEqual(names & {name for _, name in functions("cartwheel")}, set())
+
+    def test_its_program_is_missing_or_misused(self):
+        folder = self.folder()
+        for words, status, said in (
+                ([shutil.copy(os.path.join(BUILD, "cartwheel"), folder), "simulate", folder], REFUSED, "cartwheel-simulate, which belongs beside"),
+                ([os.path.join(BUILD, "cartwheel-simulate"), folder], USAGE, "run that command instead")):
+            ran = subprocess.run(words, capture_output=True, text=True, check=False)
+            self.assertEqual(ran.returncode, status, ran)
+            self.assertIn(said, ran.stderr)
 
     def test_refusals(self):
         three = os.path.join(CONFIG, "three")
