@@ -6,7 +6,6 @@ libactors_a_SOURCES = \
 	%D%/helpers.h \
 	%D%/monitor.c \
 	%D%/node.c %D%/node.h \
-	%D%/role_table.c %D%/role_table.h \
 	%D%/security.c %D%/security.h \
 	%D%/shard_advice.c %D%/shard_advice.h \
 	%D%/syncer.c

@@ -10,7 +10,6 @@ libactors_a_SOURCES += \
 	%D%/drop_counters.c %D%/drop_counters.h \
 	%D%/failed_handshakes.c %D%/failed_handshakes.h \
 	%D%/fragments.c %D%/fragments.h \
-	%D%/frame_sizes.h \
 	%D%/input_hooks.h \
 	%D%/mailbox.c %D%/mailbox.h \
 	%D%/peer_sockets.c %D%/peer_sockets.h \

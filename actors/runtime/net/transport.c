@@ -7,7 +7,7 @@
 #include "contact_table.h"
 #include "cut_connections.h"
 #include "actors/runtime/system/host.h"
-#include "frame_sizes.h"
+#include "fragments.h"
 #include "poll.h"
 
 #define SPARE_DEALERS (2 * LIMIT_SEEDS_COUNT) /* to seeds and to joining nodes */
@@ -50,12 +50,43 @@ struct transport {
 
 /* ---- life ---- */
 
+/*  The bounds of what an actor exchanges with other nodes. */
+
+/*  Sent messages leave room for CURVE's overhead within the limits, because nodes of 0.3.0 accept
+ *  no larger ones. */
+#define GOSSIP_BYTES (LIMIT_GOSSIP_FRAME_BYTES - LIMIT_SEAL_BYTES)
+#define FRAGMENT_BYTES (LIMIT_FRAGMENT_BYTES - LIMIT_SEAL_BYTES)
+
+/*  Gossip accepts frames from non-members, so its frames are small. */
+static uint64_t s_frame_bytes (role_id_t role)
+{
+    return role == ROLE_GOSSIP ? GOSSIP_BYTES : LIMIT_PEER_FRAME_BYTES;
+}
+
+/*  Larger frames travel in fragments. Gossip's never do, so non-members cannot occupy memory. */
+static size_t s_fragment_bytes (role_id_t role)
+{
+    return role == ROLE_GOSSIP ? GOSSIP_BYTES : FRAGMENT_BYTES;
+}
+
+/*  Returns the max size of a ZeroMQ message from a node, without CURVE's overhead. */
+static uint64_t s_message_bytes (role_id_t role)
+{
+    return role == ROLE_GOSSIP ? LIMIT_GOSSIP_FRAME_BYTES
+                               : LIMIT_FRAGMENT_BYTES + FRAGMENTS_HEAD_BYTES;
+}
+
+static uint32_t s_queue_frames (role_id_t role)
+{
+    return role == ROLE_GOSSIP ? LIMIT_GOSSIP_FRAMES : LIMIT_PEER_FRAMES;
+}
+
 /*  -1 with the sentence in `why` when it cannot be bound. */
 static int s_open_router (transport_t *self, const transport_options_t *options, char *why)
 {
     void *router = socket_open (options->peers.curve, ZMQ_ROUTER);
-    socket_limit (router, options->peers.curve, frame_sizes_message (options->role),
-                  frame_sizes_queue (options->role));
+    socket_limit (router, options->peers.curve, s_message_bytes (options->role),
+                  s_queue_frames (options->role));
     cut_connections_mark (router);
     zsock_set_router_mandatory (router, 1); /* else a message without a route counts as sent */
     /* A peer may reconnect with its routing id before the old connection is seen to be broken. */
@@ -70,15 +101,15 @@ transport_t *transport_new (const transport_options_t *options, char *why)
     assert (options->nonce != 0);
     transport_t *self = memory_new (1, sizeof *self);
     self->options = *options;
-    buffer_init (&self->buffer, frame_sizes_whole (options->role));
+    buffer_init (&self->buffer, s_frame_bytes (options->role));
     self->inbox = inbox_new (options->prefix, options->role);
     self->whole = send_window_new (NULL, memory_share (options->memory_bytes, LIMIT_PEERS_BYTES));
     if (options->role != ROLE_GOSSIP)
         self->fragments = fragments_new (LIMIT_REASSEMBLY_BYTES);
     self->dealers = peer_sockets_new ((peer_sockets_options_t){
-        .message_bytes = frame_sizes_message (options->role),
-        .fragment_bytes = frame_sizes_fragment (options->role),
-        .frames = frame_sizes_queue (options->role),
+        .message_bytes = s_message_bytes (options->role),
+        .fragment_bytes = s_fragment_bytes (options->role),
+        .frames = s_queue_frames (options->role),
         .spare = options->role == ROLE_GOSSIP ? SPARE_DEALERS : 0,
         .whole = self->whole,
         .curve = options->curve,
@@ -230,7 +261,7 @@ static drop_t s_send_frame (transport_t *self, contact_t *peer, role_id_t role, 
         return DROP_PEER;
     self->routed = true;
     int sent = fragments_send (peer->windows[role], zsock_resolve (self->router), route, frame,
-                               frame_sizes_fragment (self->options.role), ++self->number);
+                               s_fragment_bytes (self->options.role), ++self->number);
     return sent == 0 ? DROP_COUNT : DROP_PEER;
 }
 
