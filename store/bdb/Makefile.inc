@@ -6,7 +6,6 @@ libstore_a_SOURCES += \
 	%D%/cache.c %D%/cache.h \
 	%D%/cache_meter.c %D%/cache_meter.h \
 	%D%/environment.c %D%/environment.h \
-	%D%/presence.c %D%/presence.h \
 	%D%/settings_check.c %D%/settings_check.h
 
 include %D%/errors/Makefile.inc

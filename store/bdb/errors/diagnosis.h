@@ -9,7 +9,7 @@
 #define DIAGNOSIS_MISSING "is missing"
 #define DIAGNOSIS_SHORT "was on disk up to"
 #define DIAGNOSIS_CHECKSUM "checksum error"
-/* This error means that an open file was deleted, moved or replaced (presence.h). */
+/* This error means that an open file was deleted, moved or replaced. */
 #define DIAGNOSIS_GONE (-1001)
 /* This error means that Berkeley DB has an unsafe setting (settings_check.h). */
 #define DIAGNOSIS_SETTING (-1002)

@@ -2,7 +2,6 @@
 
 libstore_a_SOURCES += \
 	%D%/backup.c %D%/backup.h \
-	%D%/backup_check.c %D%/backup_check.h \
 	%D%/repack.c %D%/repack.h \
 	%D%/reserve.c %D%/reserve.h \
 	%D%/scrub.c %D%/scrub.h \

@@ -13,7 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "backup_check.h"
+#include "store/bdb/log/log_record.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "store/bdb/errors/io_error.h"
@@ -27,6 +27,81 @@
 #define FILE_MODE 0640
 #define PIECE_BYTES (1u << 20)
 #define FILES_MAX 65536u /* logs, 32 MB each */
+
+/*  A backup verifies the pages and the log records that it copies.
+ *
+ *  Berkeley DB copies pages unchecked. A page of zeros, or one behind the end of its file, is
+ *  either lost or not written yet. It is the latter only if the log allocates or frees it after the
+ *  checkpoint. A file grows and shrinks at its end, so the first such page stands for all. */
+
+/*  The caller zeroes this struct. Log positions have the form of page_lsn. */
+typedef struct {
+    struct {
+        uint32_t page_bytes;
+        uint32_t last;      /* the number of the last page, according to the meta page */
+        uint32_t absent;    /* the first page that was not seen */
+        uint64_t logged_at; /* the last log record that allocates or frees page `absent` */
+    } files[STORE_DATABASES];
+    uint64_t redo_at; /* where a recovery of the copy begins */
+} backup_check_t;
+
+/*  Checks the next pages of a database, in file order. Returns false if one is damaged. */
+static bool s_verify_pages (backup_check_t *self, size_t database, bytes_t pages, uint64_t offset)
+{
+    if (offset == 0 && pages.size >= PAGE_BYTES_MIN) {
+        self->files[database].page_bytes = page_meta_size (pages.data);
+        self->files[database].last = page_meta_last (pages.data);
+    }
+    size_t size = self->files[database].page_bytes;
+    if (size < PAGE_BYTES_MIN || size > PAGE_BYTES_MAX)
+        return false;
+    for (size_t at = 0; at + size <= pages.size; at += size) {
+        uint32_t number = (uint32_t) ((offset + at) / size);
+        if (page_is_sound (pages.data + at, size, number))
+            self->files[database].absent += number == self->files[database].absent;
+        else if (!page_is_blank (pages.data + at))
+            return false;
+    }
+    return true;
+}
+
+static void s_take_record (backup_check_t *self, const uint8_t *record, size_t size, uint64_t at)
+{
+    uint32_t type = log_record_word (record + AT_TYPE);
+    size_t page_at = type == TYPE_ALLOCATE ? AT_ALLOCATED : AT_FREED;
+    if ((type != TYPE_ALLOCATE && type != TYPE_FREE && type != TYPE_FREE_DATA) ||
+        size < page_at + sizeof (uint32_t))
+        return;
+    for (int i = 0; i < STORE_DATABASES; i++)
+        if (self->files[i].absent == log_record_word (record + page_at))
+            self->files[i].logged_at = at;
+}
+
+/*  Checks a log file, after all pages. Returns false if a record is damaged or missing. */
+static bool s_verify_log (backup_check_t *self, uint32_t number, bytes_t log,
+                          control_file_t flushed)
+{
+    size_t at = 0;
+    for (size_t size; at < log.size && (size = log_record_size (log.data + at, log.size - at)) > 0;
+         at += size) {
+        s_take_record (self, log.data + at, size, lsn_to_number ((lsn_t){number, (uint32_t) at}));
+        if (number == flushed.checkpoint.file && at == flushed.checkpoint.offset &&
+            size >= CHECKPOINT_BYTES)
+            self->redo_at = lsn_to_number (log_record_redo (log.data + at));
+    }
+    if (number >= flushed.end.file)
+        return number > flushed.end.file || at >= flushed.end.offset;
+    while (at < log.size && log.data[at] == 0)
+        at++;
+    return at == log.size;
+}
+
+/*  Returns true if the database lacks no page. Call it after the last log file. */
+static bool s_is_complete (const backup_check_t *self, size_t database)
+{
+    return self->files[database].absent > self->files[database].last ||
+           self->files[database].logged_at >= self->redo_at;
+}
 
 /*  A running backup. Berkeley DB's callbacks reach it through the environment and its store. */
 struct backup {
@@ -155,7 +230,7 @@ static int s_database_write (DB_ENV *env, u_int32_t gigabytes, u_int32_t offset,
     uint64_t at = ((uint64_t) gigabytes << 30) + offset;
     if (s_is_spoiled (data, size))
         return 0;
-    if (!backup_check_pages (&self->check, self->database, bytes_view (data, size), at))
+    if (!s_verify_pages (&self->check, self->database, bytes_view (data, size), at))
         return s_refuse_damaged (self, self->database);
     return s_write (self, data, size, (off_t) at);
 }
@@ -213,7 +288,7 @@ static void s_check_log (struct backup *self, const char *name, int file, contro
         return;
     }
     uint32_t number = log_files_number (name);
-    if (!backup_check_log (&self->check, number, bytes_view (data, size), flushed))
+    if (!s_verify_log (&self->check, number, bytes_view (data, size), flushed))
         s_refuse (self, STATUS_INTERNAL,
                   "%.64s is damaged; restart the node, which repairs that, "
                   "check the disk, and try again",
@@ -262,7 +337,7 @@ static void s_copy_log (struct backup *self)
     if (self->status == STATUS_OK && store_flush (source->store) != STORE_OK)
         s_refuse (self, STATUS_INTERNAL, "the log cannot be copied; see this node's log");
     for (size_t i = 0; i < source->count; i++)
-        if (!backup_check_complete (&self->check, i))
+        if (!s_is_complete (&self->check, i))
             s_refuse_damaged (self, i);
     if (self->status != STATUS_OK)
         return;
