@@ -3,7 +3,6 @@
 libtools_a_SOURCES += \
 	%D%/cpu_meter.c %D%/cpu_meter.h \
 	%D%/sandbox.c %D%/sandbox.h \
-	%D%/sandbox_json.c %D%/sandbox_json.h \
 	%D%/sandbox_library.c %D%/sandbox_library.h \
 	%D%/sandbox_match.c %D%/sandbox_match.h \
 	%D%/script.c %D%/script.h \
