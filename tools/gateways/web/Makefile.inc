@@ -9,14 +9,12 @@ libtools_a_SOURCES += \
 	%D%/members.c %D%/members.h \
 	%D%/metrics.c \
 	%D%/poller.c %D%/poller.h \
-	%D%/prefix_lookup.c %D%/prefix_lookup.h \
 	%D%/proxy.c %D%/proxy.h \
 	%D%/rebalance.c %D%/rebalance.h \
 	%D%/server.c %D%/server.h \
 	%D%/status_report.c %D%/status_report.h \
 	%D%/time_series.c %D%/time_series.h \
-	%D%/ttl_lookup.c %D%/ttl_lookup.h \
-	%D%/user_lookup.c %D%/user_lookup.h
+	%D%/ttl_lookup.c %D%/ttl_lookup.h
 page_files = \
 	%D%/page/access.js \
 	%D%/page/bytes.js \

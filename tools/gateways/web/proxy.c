@@ -6,8 +6,9 @@
 
 #include "ttl_lookup.h"
 #include "members.h"
-#include "prefix_lookup.h"
-#include "user_lookup.h"
+#include "tools/commands/status/prefix_sample.h"
+#include "client/answer.h"
+#include "tools/cli/user_report.h"
 #include "messages/memory.h"
 #include "tools/gateways/shared/auth.h"
 #include "tools/common/print.h"
@@ -147,16 +148,61 @@ static void s_hot_keys (exchange_t *exchange)
     json_decref (replies);
 }
 
+/*  GET /api/users: the cluster's users, as in `cartwheel user list --json`. The dashboard needs an
+ *  operator's rights for that. This runs in a worker thread. */
+static void s_list_users (task_t *task, cw_client_t *client)
+{
+    exchange_t *exchange = (exchange_t *) task;
+    answer_t answer;
+    request_t request = {0};
+    GIVE_ADMIN (&request, action, bytes_text ("list"));
+    exchange->order.call.status = answer_ask (&answer, client, "user", &request);
+    multiplexer_keep_error (&exchange->order, client);
+    if (exchange->order.call.status != CW_OK)
+        return;
+    json_t *users = json_array ();
+    for (size_t i = 0; i < answer.user.users.count; i++)
+        json_array_append_new (users, user_report_describe (&answer.user.users.items[i]));
+    exchange_write_json (exchange, json_pack ("{s:o}", "users", users));
+    answer_clear (&answer);
+}
+
+static void s_submit_slow (exchange_t *exchange, void (*run) (task_t *, cw_client_t *))
+{
+    exchange_submit (exchange, exchange->gateway->slow_workers,
+                     (task_t){.run = run, .done = exchange_show_text});
+}
+
 static void s_users (exchange_t *exchange)
 {
     if (s_admits (exchange, false))
-        user_lookup_begin (exchange);
+        s_submit_slow (exchange, s_list_users);
+}
+
+/*  /api/prefixes: which prefixes fill the disk, as in `cartwheel prefixes`. The client's rights are
+ *  checked already. This runs in a worker thread. */
+static void s_list_prefixes (task_t *task, cw_client_t *client)
+{
+    exchange_t *exchange = (exchange_t *) task;
+    if (exchange_is_abandoned (exchange)) {
+        exchange_note_late (exchange);
+        return;
+    }
+    const prefix_sample_options_t sample = {.prefix = input_bytes (&exchange->input, "prefix"),
+                                            .database = -1,
+                                            .max_keys = PREFIX_SAMPLE_COUNT,
+                                            .max_ms = PREFIX_SAMPLE_MS};
+    json_t *result;
+    exchange->order.call.status = prefix_sample_run (client, &sample, &result);
+    multiplexer_keep_error (&exchange->order, client);
+    if (result)
+        exchange_write_json (exchange, result);
 }
 
 static void s_prefixes (exchange_t *exchange)
 {
     if (s_admits (exchange, false))
-        prefix_lookup_begin (exchange);
+        s_submit_slow (exchange, s_list_prefixes);
 }
 
 static void s_list (exchange_t *exchange)
