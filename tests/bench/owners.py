@@ -3,21 +3,14 @@
 
 owners      One gateway is given one node, in clusters of each size of CLUSTERS (3 12). Beyond three nodes, a
             second gateway has --no-discovery.
-spread      GATEWAYS (9) have the same list of three nodes, and get pipelines of 100. Each round starts new
-            gateways, which choose anew.
-contention  Each of three durable nodes has a gateway, and a fourth one is 10 ms away from its node. CLIENTS (4)
-            of each increment one key by a script, for RUN_SECONDS (10), and so does a native client by
-            conditional writes. BENCH_BEFORE follows this build.
 flash-sale  GATEWAYS (10) get RATE (400) DECRs of one key a second, whether or not earlier ones were answered. That
             lasts RUN_SECONDS (10) for each of FLUSHES (3 20 100), in ms, and for this build and BENCH_BEFORE.
 
-In the first two, redis-benchmark sends REQUESTS (20000) through each gateway, and BENCH_BEFORE takes turns with
+In the first, redis-benchmark sends REQUESTS (20000) through each gateway, and BENCH_BEFORE takes turns with
 this build. It is a `cartwheeld` with its `cartwheel` beside it. A figure is the median of ROUNDS (5).
 """
 import asyncio
-import concurrent.futures
 import contextlib
-import math
 import os
 import random
 import resource
@@ -31,14 +24,11 @@ from pathlib import Path
 from churn_rig import programs
 from cluster import Cluster
 from commands import environment
-from harness import Client
-from redis_gateway import INCREMENT, RedisGateway, delay
+from redis_gateway import RedisGateway
 
 SIZES = [int(word) for word in os.environ.get("CLUSTERS", "3 12").split()]
 ROUNDS = int(os.environ.get("ROUNDS", 5))
 REQUESTS = int(os.environ.get("REQUESTS", 20000))
-GATEWAYS = int(os.environ.get("GATEWAYS", 9))
-CLIENTS = int(os.environ.get("CLIENTS", 4))
 RUN_SECONDS = float(os.environ.get("RUN_SECONDS", 10))
 FLUSHES = [int(word) for word in os.environ.get("FLUSHES", "3 20 100").split()]
 RATE = float(os.environ.get("RATE", 400))
@@ -71,17 +61,17 @@ def threads_us(server):
     return {task: int((task / "schedstat").read_text().split()[0]) / 1000 for task in Path("/proc/%d/task" % server.process.pid).iterdir()}
 
 
-def press(nodes, gateways, command, requests, connections=64, pipeline=1):
-    """Returns µs for one request: the CPU time of all servers, of the busiest node and of the busiest thread, and the p50."""
+def press(nodes, gateways, command, requests, connections=64):
+    """Returns µs for one request: the CPU time of all servers and of the busiest node, and the p50."""
     before = [threads_us(server) for server in (*nodes, *gateways)]
-    words = "--csv -d 100 -r %d -t %s -n %d -c %d -P %d" % (KEYS, command, requests, connections, pipeline)
+    words = "--csv -d 100 -r %d -t %s -n %d -c %d" % (KEYS, command, requests, connections)
     loads = [subprocess.Popen(("redis-benchmark -h %s -p %d %s" % (*gateway.address, words)).split(), text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT) for gateway in gateways]
     said = [load.communicate()[0] for load in loads]
     assert not any(load.returncode for load in loads), said
     spent = [[(us - then.get(task, 0)) / requests / len(gateways) for task, us in threads_us(server).items()]
              for server, then in zip((*nodes, *gateways), before)]
-    return {"all": sum(map(sum, spent)), "node": max(map(sum, spent[:len(nodes)])), "thread": max(map(max, spent)),
+    return {"all": sum(map(sum, spent)), "node": max(map(sum, spent[:len(nodes)])),
             "p50": 1000 * float(said[0].split()[-1].split('","')[4])}
 
 
@@ -112,60 +102,6 @@ def owners():
                     press(*sides[name, discovery], "set", 3 * KEYS)
             rows += [(size, *side, *map(statistics.median, figures)) for side, figures in take_turns(sides, measure).items()]
     table(("nodes", "build", "discovery", "GET, CPU µs", "busiest node", "SET, CPU µs", "busiest node", "GET of one client, p50 µs"), rows)
-
-
-def spread():
-    def measure(nodes):
-        with scope() as case:
-            gateways = [start_gateway(case, nodes) for _ in range(GATEWAYS)]
-            press(nodes, gateways, "get", 1000, 1, 100)  # They choose meanwhile.
-            get = press(nodes, gateways, "get", REQUESTS, 1, 100)
-        return get["all"], get["node"], get["thread"]
-
-    with scope() as case:
-        sides = {name: [start_nodes(case, program, 3)] for name, program in programs().items()}
-        for [nodes] in sides.values():
-            press(nodes, [start_gateway(case, nodes)], "set", 3 * KEYS)
-        found = take_turns(sides, measure)
-    table(("build", "GET, CPU µs", "busiest node", "busiest thread", "its range"),
-          [(name, *map(statistics.median, figures), "%.1f to %.1f" % (min(figures[-1]), max(figures[-1]))) for name, figures in found.items()])
-    if len(found) > 1:
-        ratios = sorted(now / before for now, before in zip(found["now"][-1], found["before"][-1]))
-        print("\nthe busiest thread, as a ratio: %.2f (%.2f to %.2f)" % (statistics.median(ratios), ratios[0], ratios[-1]))
-
-
-def contention():
-    def increment(wire):
-        """Returns the latency of each command, in ms."""
-        latencies, end = [], time.monotonic() + RUN_SECONDS
-        while (began := time.monotonic()) < end:
-            assert isinstance(wire("EVAL", INCREMENT, 1, "hot"), int)
-            latencies.append(1000 * (time.monotonic() - began))
-        return latencies
-
-    def update(client):
-        """Likewise for a native client, which tries again 10 ms after each defeat."""
-        latencies, began, end = [], time.monotonic(), time.monotonic() + RUN_SECONDS
-        while time.monotonic() < end:
-            tag = client.op("get", key=b"hot", decided=True)["tag"]
-            if client.op("write", key=b"hot", if_unchanged=tag, changes=[{"op": "add", "amount": 1}])["status"] == "ok":
-                latencies.append(1000 * (time.monotonic() - began))
-                began = time.monotonic()
-            time.sleep(0.01)
-        return latencies or [math.inf]
-
-    rows = []
-    for build, program in programs().items():
-        with scope() as case, concurrent.futures.ThreadPoolExecutor(4 * CLIENTS + 1) as pool:
-            nodes, command = start_nodes(case, program, 3, durability="batch"), program.with_name("cartwheel")
-            gateways = {node.name: RedisGateway(case, [node], executable=command) for node in nodes}
-            gateways["distant"] = RedisGateway(case, [delay(case, nodes[0])], "--no-discovery", executable=command)
-            runs = {name: pool.map(increment, [gateway.connect() for _ in range(CLIENTS)]) for name, gateway in gateways.items()}
-            runs["native"] = pool.map(update, [case.enterContext(contextlib.closing(Client(nodes[1].client_endpoint)))])
-            for name, run in runs.items():
-                ms = sum(run, [])
-                rows.append((build, name, sum(map(math.isfinite, ms)) / RUN_SECONDS, statistics.median(ms), max(ms)))
-    table(("build", "writer", "commands a second", "p50, ms", "slowest, ms"), rows)
 
 
 async def sell(addresses):
@@ -208,4 +144,4 @@ def flash_sale():
 
 if __name__ == "__main__":
     for part in sys.argv[1:]:
-        {"owners": owners, "spread": spread, "contention": contention, "flash-sale": flash_sale}[part]()
+        {"owners": owners, "flash-sale": flash_sale}[part]()

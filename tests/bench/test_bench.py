@@ -36,7 +36,6 @@ OWN = {"region-locks": {"CUTS": "1"},
        "peak": {"BENCH_BEFORE": ""},
        "flash-sale": {"GATEWAYS": "2", "FLUSHES": "3", "RATE": "50", "BENCH_BEFORE": ""},
        "shards": {"SHARDS": "1 2", "LOADS": "mix puts gets", "FACTOR": "2", "BENCH_BEFORE": ""},
-       "spread": {"GATEWAYS": "2"},
        "ranking": {"RUN_SECONDS": "0.1"},
        "redis-cost": {"RUN_SECONDS": "0.1"}}
 
