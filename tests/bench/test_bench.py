@@ -1,4 +1,7 @@
 #!/usr/bin/python3
+# tier: release-only
+# short: Bench.test_swaps Bench.test_end_in_the_middle
+# queue: patient
 """test_bench.py - the benchmarks still run: each kind of load of `make bench` once, with some hundred requests, and each command of
 README.md and docs/benchmarks.md. No time is asserted.
 

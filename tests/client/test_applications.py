@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# queue: heavy
 """test_applications.py - programs as people write them, in each language that has a client, on three nodes of which one after the
 other is killed, stopped, paused or has no space left, while connections break at random bytes and the programs get signals.
 

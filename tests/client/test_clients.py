@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_clients.py - the client libraries of all languages do the same: each carries out tests/client/cases.json, on real nodes and on
 nodes that misbehave as they are told; each goes straight to a key's home when asked to; and their examples run.
 Environment: CARTWHEEL_BUILD is the folder that holds `tests/client/caller`; CARTWHEEL_SOURCE that of the sources.

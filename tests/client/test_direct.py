@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_direct.py - libcartwheel that goes straight to a key's home (failover.md), on real clusters: its requests land
 there and nowhere else, and none fails while a home is killed, stands still, joins, or moves to another endpoint.
 Environment: CARTWHEEL_BUILD is the folder that holds `tests/client/caller`.

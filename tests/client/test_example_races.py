@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_example_races.py - two clients call the functions of the examples at the same moment.
 
 Environment: NODES (1). With more, a busy machine can make twins (docs/develop/consistency.md, Retries).

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_failover_matrix.py - each way into a cluster meets each fault of nodes, links and names (docs/reference/failover.md).
 
 A test is one situation, with real nodes. The ways in are the libraries, the command and both gateways. Unless a situation

@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release-only
+# queue: patient
 """test_install.py - the clients for Python and Node.js are installed as client/*/README.md say, into empty folders, and then speak to a
 node. The sources that they come from stay as they were.
 

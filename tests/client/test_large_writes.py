@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_large_writes.py - a large write that its client has given up cannot replace a later write, and a slow upload is not
 sent twice. That holds for each client, the commands and both gateways. Environment as for test_clients.py.
 """

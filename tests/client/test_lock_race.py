@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_lock_race.py - Python, Node.js and a Redis client race for one lock, while nodes are killed and frozen.
 
 Each notes when its body began and ended, on the machine's monotonic clock. A body counts only as far as its lock

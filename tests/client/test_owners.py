@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_owners.py - gateways and bulk calls send requests to owners, and in bundles (failover.md).
 
 Environment as in harness.py.

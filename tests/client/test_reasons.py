@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_reasons.py - real nodes send each reason."""
 import unittest
 

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_two_clusters.py - each client and service keeps to its cluster when addresses are reused (failover.md).
 
 Each cluster has its own value in the key `which`, so a test sees which one has served.

@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# queue: patient
+# sharded: -k an_older_copy -k dead_node
 """test_backup.py - a node's folder is copied while it serves, checked, damaged, and put in the place of the original."""
 import ctypes
 import hashlib

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_cluster.py - docs/reference/protocol.md as clients of a healthy cluster see it: versions, quorums and the ops that show
 the cluster's state, by three nodes with n = 3, by five, and by two where n = 3. How clusters are made is in
 test_founding.py, and what happens when nodes die in test_failures.py.

@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# queue: patient
 """test_cold.py - nodes whose data is not in memory: their cache is tiny, and the test drops their files from the kernel's
 page cache again and again. Random writes, reads, listings, a compaction, a kill and a join agree with a model, also on a
 file system that lacks RWF_NOWAIT.

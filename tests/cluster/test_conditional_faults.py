@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# sharded: -k majority -k clocks -k decision -k backup
 """test_conditional_faults.py - conditional writes on real nodes that die, fill up, are old or have a wrong clock.
 
 Environment as for test_export_clocks.py.

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_contract.py - sections 1 to 3 of docs/reference/protocol.md as one client of one node sees them: the transport, the
 fields of requests, the order of checks, and the ops that show the node's state. Versions are in test_versions.py,
 quorums in test_quorum.py.

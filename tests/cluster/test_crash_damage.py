@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_crash_damage.py - a node is killed, and one page of each kind is damaged. The node then serves what it has acknowledged,
 fails the gets of damaged keys, or ends and names `--salvage`. It never serves the state of an older checkpoint.
 

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_curve.py - security/curve = yes on real nodes: who gets a connection, and who may have what done (docs/operate/security.md).
 
 Three nodes whose certificates are made as that document says; a client, an operator, and a stranger whom nobody knows.

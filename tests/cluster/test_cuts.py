@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_cuts.py - nodes meet again soon after a cut, and keep their connections to a paused peer and on a slow link.
 
 Skipped with a notice where no network can be made (network.py).

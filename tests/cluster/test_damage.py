@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# queue: patient
 """test_damage.py - what is stored is damaged: bytes flipped in pages and in the log, pages torn, emptied and misplaced,
 files cut short and files gone. A node by itself salvages its store, or ends with a last line that says what to do; it never
 answers wrongly or "not found". One of three salvages its store in the same process, and gets the rest from the others.

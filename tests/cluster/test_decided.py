@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_decided.py - `decided` and `if_unchanged` in the protocol, on one node. Environment as for test_contract.py."""
 import os
 

@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# queue: heavy
 """test_disk.py - disks that fill up, each a small file system in memory: a node refuses writes as `read_only` before its store
 breaks, goes on with reads, and takes writes again by itself once there is room; the others of its cluster take its writes
 as hints meanwhile. Nothing that was acknowledged is lost, however fast the disk fills. Deletes go on, and make room; a

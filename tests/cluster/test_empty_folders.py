@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_empty_folders.py - two empty folders are never both rebuilt from one node that may have missed writes, and a folder that was
 set aside is visible (docs/operate/recovery.md).
 """

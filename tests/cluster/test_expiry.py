@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_expiry.py - values with a ttl on real nodes: shown until their end and not after it, by all clients and nodes.
 
 Environment: CARTWHEEL names the node's program; CARTWHEEL_BUILD the folder that holds `cartwheel`.

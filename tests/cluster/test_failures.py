@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# sharded: Killed.test_three Paused.test_three Minority Cut.test_both_sides_write
 """test_failures.py - clusters that lose nodes: one is killed, one is stopped where it stands, one is cut off in one
 direction or in both. Clients that fail over see no error and no long wait; what was acknowledged is there; hints reach
 the owner that was away; and all replicas are equal in the end.

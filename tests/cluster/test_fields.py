@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_fields.py - fields of a key on real nodes: limits, examples, commands and exports.
 
 Environment: CARTWHEEL names the node's program; CARTWHEEL_BUILD the folder that holds `cartwheel`.

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_fold.py - a busy count sheds the shares of past processes, and an import counts none of them again.
 
 A fold takes two purges, so about two minutes. An ended key becomes a tombstone meanwhile.

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# queue: patient
 """test_formats.py - this version opens the folders, exports and backups of former ones, and serves what they held.
 
 tests/formats/README.md describes the recorded files. `make formats` makes them for a new version, by this program with

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_kill.py - SIGKILL in the middle of writes by several clients: after the restart each acknowledged write is
 there, each acknowledged delete stays done, and nothing is there that nobody wrote. For each durability; and for `batch`
 also after losing all that was not synced, by the library tests/durability/powercut.c.

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_large.py - a cluster that is too large for each member to probe all others (actors/gossip/detector/probe.h).
 
 Environment: STARVE_SECONDS (8) is how long the nodes lack processors. SETTLE_SECONDS (45) is the time that they have afterwards.

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_last_write_wins.py - clusters with `conflict/policy = last-write-wins`: what docs/reference/protocol.md and docs/develop/keys.md say of
 them, and what it costs: clients add to one set at the same time, here and where siblings are kept, and what was
 acknowledged is counted afterwards. The figures are printed.

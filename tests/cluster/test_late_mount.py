@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_late_mount.py - a program changes only the folder that it has opened, whatever takes that folder's place. The steps
 of recovery.md then bring the writes of the meantime back, and count nothing twice."""
 import os

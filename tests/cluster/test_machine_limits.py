@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_machine_limits.py - the programs name a limit on threads and a lack of inodes, and need no hard links.
 
 Needs root: the limit on threads binds only other users, and the disks without inodes are mounted.

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_machines.py - nodes that share machines: where the replicas go, what counts for w, and the operator's commands.
 """
 import json

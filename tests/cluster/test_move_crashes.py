@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_move_crashes.py - giver and taker of a slot die at each named step of its move (fail-points: tests/durability/fail_points.c),
 and start again: each slot has one owner, nothing that was acknowledged is lost, and clients that fail over see no error.
 

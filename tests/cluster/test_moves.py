@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_moves.py - a cluster that grows and shrinks under a load: 3, 5, 8 and 4 nodes. Clients that fail over see no
 error, each get of an acknowledged key finds it at any moment, slots are spread evenly and no more of them move than
 must; givers and takers are killed meanwhile; nodes that have left hold nothing and answer for nothing.

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_new_disks.py - a first seed that has lost its disk founds no second cluster. If it has, both clusters say so.
 
 Names are resolved by this test's own name server, in a network of its own.

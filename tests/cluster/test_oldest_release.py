@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release-only
+# queue: patient
 """test_oldest_release.py - a cluster of the oldest release is upgraded by stopping all nodes first.
 
 `make release-0.3.0` builds that release. test_formats.py opens recorded folders of each release.

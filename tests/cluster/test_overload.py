@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# queue: heavy
 """test_overload.py - more than a node can take: a peer that stands still, a client that never reads, more clients and
 larger values than there is memory for, more connections than there are file descriptors, and states of many large
 siblings. Who is not at fault is served as before, the others are told `overloaded` or nothing, and memory stays

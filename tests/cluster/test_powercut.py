@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# queue: patient
 """test_powercut.py - the power fails under one node of three, and under all of them, at random in the middle of writes: the
 disks then hold only what was synced, and by chance some of what was not. Durability is `batch` and w is 1, so each
 acknowledged write may have been on one disk alone; all of them are there afterwards, and deletes stay done. With `periodic`

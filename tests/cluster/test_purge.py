@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# queue: patient
 """test_purge.py - what deletes leave behind goes away: with a grace of one second keys are put and deleted on three nodes,
 and within the two minutes of the contract no replica knows of them any more. A node that is away stops that, and only its
 return lets it go on; what was deleted stays deleted.

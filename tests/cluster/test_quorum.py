@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_quorum.py - quorums as one node alone can show them, beyond the cases of tests/client/cases.json: explain, short
 time-outs, the order of checks, and what a cluster of n = 3 that has one member says of itself.
 """

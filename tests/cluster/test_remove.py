@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# queue: patient
 """test_remove.py - a node that is dead is taken out for good: what was acknowledged is there, its slots are rebuilt by
 others, a new node takes its place, and it does not come back with what it had.
 

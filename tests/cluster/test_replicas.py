@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_replicas.py - `cartwheel replicas` raises and lowers n while clients go on, and through failures."""
 import glob
 import json

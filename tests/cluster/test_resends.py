@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_resends.py - a repeated write has witnesses, which no user sees, and which an export keeps."""
 import os
 

@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# queue: patient
 """test_salvage.py - damage on all owners of a key at once, and salvages that cannot finish. The nodes merge what is whole on
 their disks, or wait and name the commands that do. They never begin an empty cluster over data that they have set aside.
 """

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_scrub.py - a byte rots in the middle of a large value. A start, the timer, the command and a backup each find it."""
 import os
 

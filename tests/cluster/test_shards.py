@@ -1,3 +1,4 @@
+# tier: release
 """test_shards.py - node/shards in a cluster: raised and lowered under load, lost folders, copies, `leave`, closed ports."""
 import glob
 import os

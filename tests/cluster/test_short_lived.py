@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_short_lived.py - sessions, limits and released locks leave all disks with default settings, and other tombstones stay.
 
 The ages that a purge needs are constants of the protocol, so the test waits for about three minutes.

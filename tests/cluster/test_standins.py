@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_standins.py - the owners of some keys die one after another, and each time what is left takes the next write. In the
 end nobody who lives owns them, and who stood in for one owner is asked for another: whatever a node was given is read."""
 import harness

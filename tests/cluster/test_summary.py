@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_summary.py - a start takes its counts from the summary (docs/operate/operations.md, Startup time), and reads no record for them."""
 import os
 import shutil

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_users.py - the secret, users and their rights on real nodes (docs/operate/security.md).
 
 `Rights` sends every op with every kind of token, and compares the answers with the table RULES.

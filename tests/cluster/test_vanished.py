@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_vanished.py - a machine that is gone without a word: its node closes no connection, and what is sent there arrives nowhere.
 Who follows a node notices, and goes on with the machine that is there later; a client's calls go to other nodes.
 

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_versions.py - versions as one node keeps them, beyond the cases of tests/client/cases.json: damaged contexts, limits on
 siblings, floors of what was lost. The random test follows explicit histories: it knows of each context which writes its holder
 has seen, and of each key which writes nobody who had seen them replaced.

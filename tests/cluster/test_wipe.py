@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# queue: patient
 """test_wipe.py - folders that are lost, come back older than they were, or are there twice: the node takes up its place,
 gets all its data again from the others without a client's read, and what was deleted stays deleted.
 

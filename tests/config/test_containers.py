@@ -1,4 +1,7 @@
 #!/usr/bin/python3
+# tier: release
+# short: Manifests Containers.test_kubernetes
+# queue: patient
 """test_containers.py - the commands, names, environment and probes of config/containers/, without a container engine.
 
 A container is a host of network.py with a host name of its own, and its volume is a folder. The name server is that of name_server.py.

@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release-only
+# queue: patient
 """test_recovery.py - the steps of recovery.md, as the page prints them, on the machines of production.md under real systemd.
 
 The cluster keeps one copy of each key, so that each lost or damaged folder needs the operator.

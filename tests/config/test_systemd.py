@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# needs: prometheus
 """test_systemd.py - the installed Debian package under real systemd, as config/README.md describes it.
 
 The tests share four booted machine.Machine. Their network is their own, so the default ports are free there.

@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# queue: patient
 """test_deployment.py - "On several machines" of docs/operate/deployment.md, on three machines with networks of their own.
 
 The machines boot the Debian package under real systemd. They have no SSH server, so `scp` is a stand-in that leaves the files in an

@@ -1,3 +1,4 @@
+# tier: short
 """test_doc_client.py - the programs in docs/reference/protocol.md, and what two clients do in the pages on keys, as it
 stands there, against a real node."""
 import json

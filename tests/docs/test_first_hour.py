@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# queue: patient
+# again: yes
 """test_first_hour.py - docs/getting-started.md from top to bottom, on a clean clone: installs what is missing, runs the tour, and
 then does what test_guides.py does with the other pages. The tour loads all of its records, or the first TOUR_RECORDS.
 

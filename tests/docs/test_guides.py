@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# queue: patient
 """test_guides.py - README.md, those of examples/, config/ and its clusters, and the operator's pages in docs/, from top to bottom, as a
 reader would type them, in one shell.
 

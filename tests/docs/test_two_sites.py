@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_two_sites.py - docs/operate/two-sites.md from top to bottom, on two hosts with a shell each.
 
 A line of a block `console` runs on the hosts that its prompt names. The lines behind it must be in its output, with `...` for

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_examples.py - the programs in examples/ that need no package from npm, against real nodes.
 
 test_failover.py has the faults that failover.py must survive, and docs/test_guides.py follows the folder's README.

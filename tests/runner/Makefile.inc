@@ -7,7 +7,6 @@ EXTRA_DIST += \
 	%D%/ordinary_user.sh \
 	%D%/report.sh \
 	%D%/schedule.sh \
-	%D%/short \
 	%D%/test_count.sh \
 	%D%/test_short.sh \
 	%D%/times

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_checkers.py - `make test`, `make quick` and the linters fail when they should.
 
 Their scripts run in a small tree without git. Its `make` and its unit tests only print their

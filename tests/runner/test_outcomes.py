@@ -1,3 +1,4 @@
+# tier: short
 """test_outcomes.py - only a test that passes counts as passed: outcomes.py, on a file of sample tests."""
 import os
 import subprocess

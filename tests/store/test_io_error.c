@@ -170,6 +170,7 @@ static void s_write_much (store_t *store)
     cr_assert_eq (store_flush (store), STORE_OK, "%s", store_error (store));
 }
 
+/* tier: release */
 Test (io_error, any_call_that_fails_once_ends_it, .timeout = 120)
 {
     static const char *const calls[] = {"write",    "fdatasync", "note",           "fsync",

@@ -261,6 +261,7 @@ static void *s_back_up (void *argument)
     return NULL;
 }
 
+/* tier: release, only: *_cache */
 CONCURRENT_TEST (repack, a_backup_beside_compactions_is_whole)
 {
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {

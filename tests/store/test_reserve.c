@@ -154,6 +154,7 @@ static uint64_t s_fill (store_t *store, const char *folder, size_t size, uint64_
     return store_written (store) - first;
 }
 
+/* tier: release */
 Test (reserve, a_disk_is_filled_and_the_store_goes_on, .timeout = 120)
 {
     static const size_t sizes[] = {100, 1030, 4100, 4 * MB}; /* 1030: has a page of its own */

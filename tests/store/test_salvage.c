@@ -335,6 +335,7 @@ static void s_one_page (rig_t *rig)
     s_expect_loss (rig, (unsigned) size / ENTRY_BYTES_MIN);
 }
 
+/* tier: release */
 Test (salvage, one_page_costs_its_keys_alone, .timeout = 600)
 {
     s_each (s_one_page, 24);
@@ -351,6 +352,7 @@ static void s_tree (rig_t *rig)
     s_expect_loss (rig, has_inner_root ? 0 : 1);
 }
 
+/* tier: release */
 Test (salvage, the_meta_page_and_inner_pages_cost_nothing, .timeout = 600)
 {
     s_each (s_tree, 8);
@@ -377,6 +379,7 @@ static void s_old_log (rig_t *rig)
     s_expect_loss (rig, 0);
 }
 
+/* tier: release */
 Test (salvage, the_log_before_the_checkpoint_costs_nothing, .timeout = 600)
 {
     s_each (s_old_log, 4);
@@ -397,6 +400,7 @@ static void s_new_log (rig_t *rig)
         cr_assert_eq (rig->damaged + rig->absent + rig->outdated, 0, "seed %" PRIu64, rig->seed);
 }
 
+/* tier: release */
 Test (salvage, the_log_behind_the_checkpoint_is_reported, .timeout = 600)
 {
     s_each (s_new_log, 8);
@@ -412,6 +416,7 @@ static void s_much (rig_t *rig)
     s_salvage (rig);
 }
 
+/* tier: release */
 Test (salvage, much_damage_gives_no_wrong_value, .timeout = 600)
 {
     s_each (s_much, 8);

@@ -133,12 +133,14 @@ static void s_check_sizes (size_t from, size_t to, size_t step, size_t max_perce
 }
 
 /*  Items are aligned to 4 bytes. These sizes are the least that take so much of a leaf. */
+/* tier: release */
 Test (slabs, values_of_500_to_915_bytes_take_at_most_1_85_times_their_size)
 {
     s_check_sizes (500, 500, 1, 185);
     s_check_sizes (503, 915, 4, 185);
 }
 
+/* tier: release */
 Test (slabs, values_of_916_to_1950_bytes_take_at_most_1_4_times_their_size)
 {
     s_check_sizes (916, 1950, 22, 140);
@@ -188,6 +190,7 @@ Test (slabs, values_that_grow_a_little_split_no_slab)
     cr_assert_leq (s_percent (1570), 135);
 }
 
+/* tier: release */
 Test (slabs, sizes_that_change_at_random_stay_within_the_bound)
 {
     s_fill (0, KEYS, 1, 1050);
@@ -270,11 +273,13 @@ Test (slabs, a_start_finds_each_damaged_page_of_stubs_and_cells)
     free (data);
 }
 
+/* tier: release */
 Test (slabs, random_writes_keep_each_value)
 {
     s_churn ();
 }
 
+/* tier: release */
 Test (slabs, records_of_partition_65535_follow_the_cells)
 {
     s_partition_bits = 16;

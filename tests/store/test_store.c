@@ -271,6 +271,7 @@ static void s_expect_large (rig_t *rig, bytes_t key, uint32_t seed, size_t size)
 /* Far above what clients make; LIMIT_STATE_BYTES itself takes half a minute. */
 #define STATE_BYTES (100u << 20)
 
+/* tier: release, only: store_bdb */
 CONTRACT (the_largest_keys_and_values_fit)
 {
     bytes_t key = s_value (1, 1034);
@@ -288,6 +289,7 @@ CONTRACT (the_largest_keys_and_values_fit)
     bytes_clear (&long_key);
 }
 
+/* tier: release, only: store_bdb */
 CONTRACT (a_batch_may_be_far_larger_than_the_cache)
 {
     for (uint32_t round = 0; round < 2; round++) {
@@ -496,6 +498,7 @@ CONTRACT (random_calls_do_what_the_model_does)
     }
 }
 
+/* tier: release */
 Test (store_bdb, random_calls_on_pages_of_other_sizes)
 {
     for (uint32_t page_bytes = 512; page_bytes <= 65536; page_bytes *= 128) {

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_causes.py - each client and command gets each kind of wrong endpoint or credential, and must name the cause.
 
 All cases run side by side, so that their time-outs do not add up. failover.md has the stages.

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_cluster.py - tools/cluster writes, starts, stops and kills the nodes of a folder, and config/three and config/five are such folders.
 
 The sample files run as they are but for their address, which is one that only this process uses.

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_completion.py - what bash completes with tools/completion.bash."""
 import os
 import re

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_late_writes.py - each write of the commands, the gateway and the page has `until`, so a write
 that they have given up is not carried out later. Environment as for test_cli.py.
 """

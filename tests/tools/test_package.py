@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release-only
+# queue: patient
 """test_package.py - the folder of a release. Its Debian packages are checked by lintian, installed, upgraded under nodes that run, and
 removed; a program is built with the client library.
 

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_ways.py - every way in does what it is told, or says no.
 
 A seed gives a history of operations, some of them with a mistake. Each way of ways.py runs it on

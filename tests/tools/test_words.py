@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# short: Words.test_each_command_has_its_help_in_the_file Complaints Manual
 """test_words.py - every word that the programs say to who asks for help, or does something that cannot be done.
 
 tests/tools/words/*.txt are sessions of a shell: a line that begins with `$ ` is run, and what it prints, on both outputs, has to be

@@ -35,6 +35,7 @@ static bool s_joined (const mesh_t *mesh)
     return ring != NULL && ring->identity.cluster != 0;
 }
 
+/* tier: release, sanitized: never */
 Test (horizon, who_went_long_ago_makes_room)
 {
     static mesh_t mesh;

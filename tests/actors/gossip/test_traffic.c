@@ -34,6 +34,7 @@ static bool s_detects (crowd_t *crowd, uint64_t us)
     return crowd_detected (crowd);
 }
 
+/* tier: release, sanitized: never */
 Test (traffic, no_node_of_a_large_cluster_sends_more_than_a_node_of_ten)
 {
     crowd_t *small = s_open (10), *large = s_open (300);
@@ -45,6 +46,7 @@ Test (traffic, no_node_of_a_large_cluster_sends_more_than_a_node_of_ten)
 }
 
 /*  The large cluster compares its replicas 30 times as often as the small one. */
+/* tier: release, sanitized: never */
 Test (traffic, no_whole_node_of_a_large_cluster_sends_more_than_a_whole_node_of_ten)
 {
     census_t small = census_take (10, 0), large = census_take (60, 20);
@@ -83,6 +85,7 @@ Test (traffic, late_answers_cost_a_small_cluster_no_more_than_timely_ones)
     s_check_late_answers (10, true);
 }
 
+/* tier: release, sanitized: never */
 Test (traffic, late_answers_cost_a_large_cluster_no_more_than_timely_ones)
 {
     s_check_late_answers (60, false);

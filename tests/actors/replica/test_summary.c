@@ -106,6 +106,7 @@ static size_t s_bytes (void)
     return bytes;
 }
 
+/* sanitized: release */
 Test (summary, is_right_after_each_kill_and_stays_small)
 {
     for (uint32_t partitions = 1; partitions <= LIMIT_PARTITIONS_COUNT; partitions *= 256) {

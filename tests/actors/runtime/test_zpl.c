@@ -189,6 +189,7 @@ Test (zpl, tells_what_a_comment_in_the_place_of_a_value_hides)
 }
 
 /*  Whatever is done to a good file: a configuration, or mistakes. */
+/* sanitized: release */
 Test (zpl, outlives_20000_damaged_files)
 {
     char path[300];

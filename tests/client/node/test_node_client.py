@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# short: OneNode.test_adds OneNode.test_fields
 """test_node_client.py - what the Node client has to do beyond tests/client/cases.json: its arguments, a program that computes, large
 values and many promises (tests/client/node_client.mjs), nodes that shed load, and IPv6.
 """

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# short: Python BrokenConnection
 """test_python.py - what only the Python client has to stand: wrong arguments, threads, `fork`, exceptions of signals' handlers, other people's
 ZeroMQ contexts. What all languages have in common is in test_clients.py.
 """

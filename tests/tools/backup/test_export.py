@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_export.py - `cartwheel export` and `cartwheel import` as commands: files, pipes and the progress bar."""
 import fcntl
 import os

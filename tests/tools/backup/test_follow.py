@@ -1,4 +1,7 @@
 #!/usr/bin/python3
+# tier: release
+# sanitized: yes
+# sharded: all
 """test_follow.py - the continuous backup and `watch` on real nodes: faults, refusals and conditional writes."""
 import contextlib
 import http.client

@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# sharded: -k regions -k voids -k leaps
 """test_follow_faults.py - the continuous backup with wrong clocks, full disks, incomplete copies, regions and a change of secret.
 
 test_fold.py restores folded counters, and test_systemd.py runs the service.

@@ -1,4 +1,7 @@
 #!/usr/bin/python3
+# tier: release
+# queue: patient
+# sanitized: yes
 """test_import.py - what an import brings back, what it names as lost, and what it costs. test_import_model.py has random histories."""
 import json
 import os

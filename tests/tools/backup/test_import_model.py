@@ -1,4 +1,7 @@
 #!/usr/bin/python3
+# tier: release
+# queue: patient
+# sanitized: yes
 """test_import_model.py - imports compared with a model of docs/operate/backups.md and docs/reference/protocol.md (The export file).
 
 Two clusters of one node each get random histories: values, fields, counts, ends, renewals, deletes beside adds, and restarts. Each key

@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: short
+# sanitized: yes
 """test_redis_import.py - `cartwheel import --redis` from a real or a replayed Redis, read back by a native client."""
 import os
 import random

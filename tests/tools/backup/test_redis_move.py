@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# sanitized: yes
 """test_redis_move.py - `import --redis` with --live, --replace and --verify, and `export --redis`.
 
 The model is the source itself: after a move, the target has to show the same keys. A tap between the command and Redis makes

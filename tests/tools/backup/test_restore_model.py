@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# sanitized: yes
 """test_restore_model.py - a follower records the random histories of test_import_model.py, and random moments are restored.
 
 The selected keys must show exactly what they showed then, in the same cluster and in another one. A second restore changes nothing, and

@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# sanitized: yes
 """test_text_formats.py - docs/develop/import-export.md: JSON Lines and CSV, in and out."""
 import csv
 import datetime

@@ -339,6 +339,7 @@ static void s_begin (model_t *self, unsigned long seed)
         self->owners[i] = (owner_t){.name = i, .process = 1};
 }
 
+/* sanitized: release */
 Test (tracker, whole_rounds_have_all_acknowledged_writes)
 {
     const char *fault = NULL;

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_cli.py - docs/man/cartwheel.1: the program `cartwheel` against a real node, run as a person runs it.
 
 Environment: CARTWHEEL names the node's program; CARTWHEEL_BUILD the folder that holds `cartwheel` (that of the node).

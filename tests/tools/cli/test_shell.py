@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_shell.py - `cartwheel shell`: quotes, lines from a file, Ctrl-C, and the prompt.
 
 Environment: CARTWHEEL and CARTWHEEL_BUILD as in harness.py.

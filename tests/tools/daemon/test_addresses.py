@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_addresses.py - a machine loses an address, all machines get new ones, and a name leads to loopback.
 
 Each machine is a host of network.py, and /etc/hosts is the test's own. Skipped with a notice where that cannot be had.

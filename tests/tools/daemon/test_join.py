@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# queue: patient
 """test_join.py - `cartwheeld` without a file: --listen, --join, the environment, and no home (docs/man/cartwheeld.8).
 
 Each machine is a host of network.py, so the nodes have their default ports. Skipped with a notice where that cannot be had.

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_new_defaults.py - clusters beyond loopback roll from the last release to this one and back, by the steps in NEWS.md.
 
 Each machine is a host of network.py. Skipped with a notice where that cannot be had.

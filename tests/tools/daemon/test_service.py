@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_service.py - a node as a service: without standard streams, and how it stops while clients go on.
 
 test_systemd.py runs it under systemd.

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_plan.py - the op `plan` and the command `cartwheel plan`: fields, refusals, and that what is planned is what happens.
 
 Environment: CARTWHEEL names the node's program; CARTWHEEL_BUILD the folder that holds `cartwheel` (that of the node).

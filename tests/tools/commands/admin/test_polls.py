@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_polls.py - a command that waits for a node's long work outlasts a poll that times out, but not the node's end.
 
 A node that is starting lists no members, and no command takes that for an answer.

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_secret.py - programs that run through a change of the secret, and changes that stop half-way (docs/operate/security.md)."""
 import json
 import socket

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# short: Commands.test_bench_usage Commands.test_bench_zipfian
 """test_bench.py - `cartwheel bench` on real nodes."""
 import csv
 import json

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_texts.py - keys and values come back from the command line as they went in, whatever bytes they are made of.
 
 Environment: CARTWHEEL names the node's program; CARTWHEEL_BUILD the folder that holds `cartwheel`.

@@ -1,4 +1,7 @@
 #!/usr/bin/python3
+# tier: release
+# short: Simulate.test_a_seed_is_a_run Simulate.test_refusals Simulate.test_only_its_own_program_has_the_simulator_and_the_actors
+# queue: patient
 """test_simulate.py - `cartwheel simulate`: the example configurations hold, others do not, and it says which.
 
 Environment: CARTWHEEL names the node's program; CARTWHEEL_BUILD the folder that holds `cartwheel` (that of the node).

@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# sharded: all
 """test_clocks.py - `status`, the page and the metrics report a clock that is far off, and expired values that stay because a member
 is away. One wrong clock ends nothing. Environment as for test_cli.py; `cc` builds a library that shifts the wall clock of a node.
 """

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_slow_node.py - `status` and the page name a node that stutters or loses packets, until it is well.
 Environment as for test_cli.py.
 """

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_timeline.py - the events that nodes keep: the op `events`, and `cartwheel timeline`, which merges them."""
 import json
 import os

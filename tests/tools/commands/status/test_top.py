@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_top.py - `cartwheel top`, once and on a terminal."""
 import fcntl
 import json

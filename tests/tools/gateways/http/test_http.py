@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: short
+# sanitized: yes
 """test_http.py - `cartwheel http` as programs in any language meet it.
 
 docs/develop/http.md and tools/gateways/http/openapi.json are what it is held to. All answers are noted, and the last test

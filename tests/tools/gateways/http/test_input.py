@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# sanitized: yes
 """test_input.py - `cartwheel http` does what a request says, or refuses it by name.
 
 That includes a write that is sent again, and one with the ETag of the write before it.

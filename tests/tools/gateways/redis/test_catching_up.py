@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_catching_up.py - two of five nodes return, while the hints for them are held back."""
 import signal
 

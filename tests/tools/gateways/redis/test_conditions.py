@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: short
+# sanitized: yes
 """test_conditions.py - SET NX, WATCH and scripts are atomic through several gateways."""
 import concurrent.futures
 import itertools

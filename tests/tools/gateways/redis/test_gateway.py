@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# sanitized: yes
 """test_gateway.py - what `cartwheel redis` refuses, its limits, and its connections."""
 import concurrent.futures
 import contextlib

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_keyspace.py - the listings and flushes of `cartwheel redis`."""
 import socket
 

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_many_keys.py - a MULTI or a command with many keys lets the commands and pipelines of other connections pass.
 
 The test counts requests at the node, and measures no time.

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# short: OneRedis SecondTry
 """test_ordering.py - a key behaves as in one Redis through several gateways, and says so when it cannot."""
 
 import harness

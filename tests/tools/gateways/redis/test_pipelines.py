@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: release
 """test_pipelines.py - a client that sends more than it reads is served, slowed or closed, and never hangs."""
 import concurrent.futures
 import os

@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# sanitized: yes
 """test_races.py - `cartwheel redis` on a cluster: hot keys, two gateways, and killed nodes."""
 import collections
 import concurrent.futures

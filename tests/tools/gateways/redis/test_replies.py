@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# sanitized: yes
 """test_replies.py - random commands go to `cartwheel redis` and to redis-server 7.0, and the replies are equal.
 
 Two clients alternate, each through its own gateway. SEED repeats a run; REPLIES_SECONDS tries further seeds for so long.

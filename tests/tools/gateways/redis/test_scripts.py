@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: short
+# sanitized: yes
 """test_scripts.py - the sandbox and the cache of scripts. test_replies.py compares their replies."""
 import harness
 from real_redis import encode

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# tier: short
 """test_shortcuts.py - writes with `replace` and gets with `only`, in the protocol and from `cartwheel redis`."""
 import os
 

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# sanitized: yes
 """test_auth.py - a gateway with the credentials of a secure cluster does not lend its rights to callers without a password."""
 import harness
 from commands import USAGE, Ran, environment

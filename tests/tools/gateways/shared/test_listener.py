@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# sanitized: yes
 """test_listener.py - the addresses, keepalive and limit of connections of each service (tools/gateways/shared/listener.h).
 
 The test has a network of its own, so that the default ports are free.

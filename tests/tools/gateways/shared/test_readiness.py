@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# sanitized: yes
 """test_readiness.py - /ready of both gateways, and what --sentinel does with it (tools/cli/readiness.h)."""
 import contextlib
 import http.client

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# sanitized: yes
 """test_restart.py - both gateways on a socket that they inherit, as from systemd (tools/gateways/shared/listener.h)."""
 import os
 import signal

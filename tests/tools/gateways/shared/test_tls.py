@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# short: Tls.test_http Tls.test_web Tls.test_wrong_files
+# sanitized: yes
 """test_tls.py - `cartwheel http` and `cartwheel web` over TLS, and the gateway behind nginx.
 
 Environment as for test_http.py. The nginx configuration is the one in docs/develop/http.md.

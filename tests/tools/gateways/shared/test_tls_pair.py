@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# tier: release
+# sanitized: yes
 """test_tls_pair.py - each service with TLS takes a renewed certificate, and tells of its expiry (tools/gateways/shared/tls_pair.h)."""
 import os
 import pathlib

@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# sanitized: yes
 """test_tokens.py - what a gateway with --users does with a token for its own sake (docs/operate/security.md)."""
 import contextlib
 import json

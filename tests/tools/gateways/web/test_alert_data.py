@@ -1,4 +1,5 @@
 #!/usr/bin/python3
+# sanitized: yes
 """test_alert_data.py - each alert of config/prometheus/rules.yml gets its data from a target of prometheus.yml."""
 import pathlib
 import re

@@ -1,4 +1,6 @@
 #!/usr/bin/python3
+# short: Keys
+# sanitized: yes
 """test_operate.py - keys, changes of members and their progress in `cartwheel web`, and the
 guards before them. Environment as for test_web.py.
 """

@@ -1,4 +1,8 @@
 #!/usr/bin/python3
+# tier: release
+# queue: patient
+# sanitized: yes
+# needs: prometheus
 """test_web.py - `cartwheel web` as Prometheus, scripts and other sites' pages meet it. check_page.py has a browser look at the page.
 
 Environment: CARTWHEEL names the node's program; CARTWHEEL_BUILD the folder that holds `cartwheel` (that of the node);
