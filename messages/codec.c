@@ -95,7 +95,7 @@ RECORDS (CODEC_FREE)
     };
 RECORDS (CODEC_TABLE)
 _Static_assert (sizeof (request_index_t) <= 64 && sizeof (admin_request_index_t) <= 64,
-                "op_table.h has the fields of an op in one word");
+                "request.c has the fields of an op in one word");
 /* clang-format on */
 
 /* ---- parts ---- */
