@@ -6,7 +6,6 @@ noinst_PROGRAMS = tour
 tour_SOURCES = \
 	%D%/cart_demo.c %D%/cart_demo.h \
 	%D%/cartwheel_tour.c \
-	%D%/data_folder.c %D%/data_folder.h \
 	%D%/load.c %D%/load.h \
 	%D%/local_cluster.c %D%/local_cluster.h \
 	%D%/node_process.c %D%/node_process.h \

@@ -3,14 +3,17 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <ftw.h>
 #include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "messages/memory.h"
+#include "store/folder.h"
 #include "tools/common/print.h"
 
 #define CLUSTER_READY_MS 60000u
@@ -23,6 +26,50 @@ typedef struct {
     char address[INET_ADDRSTRLEN];
     unsigned ports[CLUSTER_NODES][PORTS];
 } places_t;
+
+/*  Creates tour->data, which must be empty if it exists, or a temporary folder. On failure, prints
+ *  the error and returns -1. Always call s_clear_folder afterwards. */
+static int s_make_folder (data_folder_t *self, const tour_t *tour)
+{
+    *self = (data_folder_t){0};
+    if (tour->data) {
+        self->path = memory_string (tour->data);
+        if (mkdir (self->path, 0755) && errno != EEXIST) {
+            tour_complain ("%s cannot be created: %s", self->path,
+                           folder_strerror (self->path, errno));
+            return -1;
+        }
+        if (folder_empty (self->path))
+            return 0;
+        tour_complain ("%s is not an empty folder; name an empty one, or omit --data", self->path);
+        return -1;
+    }
+    /* Not /tmp, which is often in memory: the tour should use a disk. */
+    const char *parent = getenv ("TMPDIR");
+    self->path = print_format ("%s/cartwheel-tour-XXXXXX", parent && *parent ? parent : "/var/tmp");
+    if (mkdtemp (self->path)) {
+        self->temporary = true;
+        return 0;
+    }
+    tour_complain ("%s cannot be created: %s; set TMPDIR to a folder on a disk", self->path,
+                   folder_strerror (self->path, errno));
+    return -1;
+}
+
+static int s_remove (const char *path, const struct stat *status, int kind, struct FTW *walk)
+{
+    (void) status, (void) kind, (void) walk;
+    return remove (path);
+}
+
+/*  Removes the folder if it is temporary. */
+static void s_clear_folder (data_folder_t *self)
+{
+    if (self->temporary && nftw (self->path, s_remove, FOPEN_MAX, FTW_DEPTH | FTW_PHYS))
+        tour_complain ("%s cannot be removed: %s", self->path, strerror (errno));
+    free (self->path);
+    *self = (data_folder_t){0};
+}
 
 /*  `cartwheeld` in the folder of this program. */
 static char *s_find_program (void)
@@ -105,7 +152,7 @@ int local_cluster_create (local_cluster_t *self, const tour_t *tour)
         return -1;
     }
     places_t places;
-    if (data_folder_make (&self->folder, tour) || s_find_places (&places))
+    if (s_make_folder (&self->folder, tour) || s_find_places (&places))
         return -1;
     for (size_t i = 0; i < CLUSTER_NODES; i++) {
         node_process_t *node = &self->nodes[i];
@@ -191,7 +238,7 @@ void local_cluster_clear (local_cluster_t *self)
         node_process_clear (&self->nodes[i]);
         free (self->endpoints[i]);
     }
-    data_folder_clear (&self->folder);
+    s_clear_folder (&self->folder);
     free (self->program);
     *self = (local_cluster_t){0};
 }

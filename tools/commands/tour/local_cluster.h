@@ -8,10 +8,14 @@
 #ifndef CARTWHEEL_LOCAL_CLUSTER_H
 #define CARTWHEEL_LOCAL_CLUSTER_H
 
-#include "data_folder.h"
 #include "node_process.h"
 
 #define CLUSTER_NODES 3u
+
+typedef struct {
+    char *path; /* owned */
+    bool temporary;
+} data_folder_t;
 
 typedef struct {
     char *program;
