@@ -8,6 +8,8 @@
 #include "messages/certificate.h"
 #include "messages/endpoint.h"
 #include "messages/memory.h"
+#include "messages/skim.h"
+#include "messages/token.h"
 
 #define ROUTE_HASH "xxh3-64"
 
@@ -15,22 +17,16 @@ _Static_assert(LIMIT_MEMBERS_COUNT < ROUTING_TABLE_NOBODY, "a node's index has 1
 
 /* ---- owners: an array with an array for each partition, of indexes into the nodes ---- */
 
-/*  Reads an array's header, or else an unsigned number, of MessagePack. Returns -1 if the input has
- *  something else, or is too short. */
+/*  Reads an array's header, or else an unsigned number, of bytes that passed skim_check. Returns -1
+ *  if the input has something else. */
 static int s_read (bytes_t *cursor, bool is_array, uint64_t *number)
 {
-    uint8_t head = cursor->size ? cursor->data[0] : 0xc0;
-    size_t width = 0; /* of the number after the head; 0: it is in the head's low bits */
-    if (is_array && (head == 0xdc || head == 0xdd))
-        width = head == 0xdc ? 2 : 4;
-    else if (!is_array && head >= 0xcc && head <= 0xcf)
-        width = (size_t) 1 << (head - 0xcc);
-    else if (is_array ? (head & 0xf0) != 0x90 : head > 0x7f)
+    msgpack_object value;
+    size_t size = token_read (*cursor, 0, &value);
+    if (value.type != (is_array ? MSGPACK_OBJECT_ARRAY : MSGPACK_OBJECT_POSITIVE_INTEGER))
         return -1;
-    if (cursor->size < 1 + width)
-        return -1;
-    *number = width ? bytes_read_number (cursor->data + 1, width) : head & (is_array ? 0x0f : 0x7f);
-    *cursor = bytes_view (cursor->data + 1 + width, cursor->size - 1 - width);
+    *number = is_array ? value.via.array.size : value.via.u64;
+    *cursor = bytes_view (cursor->data + size, cursor->size - size);
     return 0;
 }
 
@@ -39,7 +35,8 @@ int routing_table_each_partition (const ring_reply_t *ring, routing_table_visit_
 {
     bytes_t cursor = bytes_lend (ring->owners);
     uint64_t partitions, count, owners[LIMIT_N];
-    if (s_read (&cursor, true, &partitions) || partitions != ring->partitions)
+    if (skim_check (cursor, 3, SIZE_MAX) != NULL || s_read (&cursor, true, &partitions) ||
+        partitions != ring->partitions)
         return -1;
     for (size_t partition = 0; partition < partitions; partition++) {
         if (s_read (&cursor, true, &count) || count > LIMIT_N)
@@ -50,7 +47,7 @@ int routing_table_each_partition (const ring_reply_t *ring, routing_table_visit_
         if (!visit (argument, partition, owners, (size_t) count))
             return -1;
     }
-    return cursor.size ? -1 : 0;
+    return 0;
 }
 
 /*  Keeps the homes of one partition, without duplicates. */

@@ -9,6 +9,7 @@
 #include <assert.h>
 #include <fnmatch.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -264,12 +265,7 @@ static wrong_t s_read_number (const config_table_row_t *row, void *field, const 
     }
     if (digits == 0 || (*unit && shift == 0))
         return sized ? "is not a size" : "is not a whole number";
-    uint64_t number = 0;
-    for (size_t i = 0; i < digits; i++) {
-        if (number > row->max)
-            return "is too large";
-        number = number * 10 + (uint64_t) (value[i] - '0');
-    }
+    uint64_t number = strtoull (value, NULL, 10); /* An overflow gives more than any maximum. */
     if (number > row->max >> shift)
         return "is too large";
     number <<= shift;

@@ -1,5 +1,6 @@
 /*  cmd_inspect.c - `cartwheel inspect KEY`: each replica's state, side by side. */
 #include <inttypes.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,12 +16,8 @@ static char *s_said (bytes_t raw)
 {
     if (raw.size == 0 || raw.data[0] == 0xc0)
         return memory_string ("?");
-    if (raw.data[0] == 0xc4 && raw.size >= 2) {
-        char *text = memory_new (raw.size, 2);
-        for (size_t i = 2; i < raw.size; i++)
-            snprintf (text + 2 * (i - 2), 3, "%02x", raw.data[i]);
-        return text;
-    }
+    if (raw.data[0] == 0xc4 && raw.size >= 2)
+        return sodium_bin2hex (memory_new (raw.size, 2), 2 * raw.size, raw.data + 2, raw.size - 2);
     json_t *json = print_json (raw);
     char *text = json_dumps (json, JSON_ENCODE_ANY);
     json_decref (json);

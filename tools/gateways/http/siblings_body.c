@@ -1,6 +1,7 @@
 /*  siblings_body.c - see siblings_body.h. */
 #include "siblings_body.h"
 
+#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -21,8 +22,7 @@ static void s_answer_parts (exchange_t *self, unsigned code)
     uint8_t drawn[CW_PUT_ID_BYTES];
     char boundary[2 * sizeof drawn + 1];
     cw_put_id (drawn);
-    for (size_t i = 0; i < sizeof drawn; i++)
-        snprintf (boundary + 2 * i, 3, "%02x", drawn[i]);
+    sodium_bin2hex (boundary, sizeof boundary, drawn, sizeof drawn);
     buffer_t parts;
     buffer_init (&parts, SIZE_MAX / 2);
     for (size_t i = 0; i < result->count; i++) {

@@ -1,8 +1,10 @@
 /*  inspection.c - see inspection.h. */
 #include "inspection.h"
 
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "messages/memory.h"
 #include "tools/common/print.h"
@@ -18,12 +20,11 @@ static json_t *s_said (bytes_t raw)
 /*  The digest in hex, or null. */
 static json_t *s_digest (bytes_t raw)
 {
-    char text[2 * 16 + 1] = "";
+    char text[2 * 16 + 1];
     if (raw.size < 2 || raw.data[0] != 0xc4) /* MessagePack: bin of up to 255 bytes */
         return json_null ();
-    for (size_t i = 2; i < raw.size && 2 * (i - 2) + 2 < sizeof text; i++)
-        snprintf (text + 2 * (i - 2), 3, "%02x", raw.data[i]);
-    return json_string (text);
+    size_t size = MIN (raw.size - 2, sizeof text / 2);
+    return json_string (sodium_bin2hex (text, sizeof text, raw.data + 2, size));
 }
 
 static json_t *s_replica (const replica_status_t *holding)
