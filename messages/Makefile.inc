@@ -35,11 +35,10 @@ libmessages_a_SOURCES = \
 	%D%/secret_text.c %D%/secret_text.h \
 	%D%/skim.c %D%/skim.h \
 	%D%/status.c %D%/status.h \
-	%D%/text_file.c %D%/text_file.h \
 	%D%/token.c %D%/token.h \
 	%D%/utf8.c %D%/utf8.h
 EXTRA_DIST += \
 	%D%/README.md
 # Beside the others of its folder, which are pure: these have files, threads and a clock.
 libresolver_a_SOURCES = %D%/certificate_load.c %D%/credentials.c %D%/credentials.h \
-	%D%/resolver.c %D%/resolver.h %D%/text_file_read.c
+	%D%/resolver.c %D%/resolver.h %D%/text_file.c %D%/text_file.h

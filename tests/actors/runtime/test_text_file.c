@@ -2,6 +2,7 @@
  *  with other line ends.
  */
 #include "actors/runtime/config/config.h"
+#include "messages/text_file.h"
 #include "tests/store/folder.h"
 
 #define TEXT                                                               \
@@ -118,4 +119,12 @@ Test (text_file, it_is_in_utf16)
 Test (text_file, lines_end_with_a_carriage_return_alone)
 {
     s_check (s_returns);
+}
+
+Test (text_file, half_a_pair_does_not_end_the_text)
+{
+    static const char file[] = "a\0\x3d\xd8z\0\xd2\xde\x3d\xd8";
+    bytes_t text = text_file_normalize (bytes_view (file, sizeof file - 1));
+    cr_assert (bytes_equal (text, bytes_text ("a\xef\xbf\xbdz\xef\xbf\xbd\xef\xbf\xbd")));
+    bytes_clear (&text);
 }
