@@ -193,7 +193,7 @@ class Script(harness.Case):
         self.addCleanup(self.end, copy)
         self.run_script("start", folder, status=DONE)
         slow, said = Path(self.parent, "cartwheeld"), Path(self.parent, "said")
-        slow.write_text('#!/bin/sh\nuntil grep -q waiting: "%s"; do sleep 0.1; done\nexec "%s" "$@"\n' % (said, harness.program()))
+        slow.write_text('#!/bin/sh\nuntil [ "$3" = --get ] || grep -q waiting: "%s"; do sleep 0.1; done\nexec "%s" "$@"\n' % (said, harness.program()))
         slow.chmod(0o755)
         os.symlink(os.path.join(os.path.dirname(harness.program()), "cartwheel"), os.path.join(self.parent, "cartwheel"))
         for options in (), ("--no-wait",):
@@ -353,6 +353,14 @@ class Script(harness.Case):
         self.assertIn("Usage", self.run_script("--help", status=DONE).stdout)
         done = self.run_script("start", folder, status=FAILED, CARTWHEELD="/nowhere/cartwheeld")
         self.assertIn("CARTWHEELD", done.stderr)
+
+    def test_the_node_reads_settings_for_the_script(self):
+        file = Path(self.parent, "node.cfg")
+        file.write_text('nonsense\r\nnode\r\n    data = "a # b" # note\r\n', encoding="utf-16")
+        for path, name, wanted in ((file, "node/data", (DONE, "a # b\n")), (file, "node/name", (DONE, "\n")), (file, "node", (USAGE, "")),
+                                   (file, "node/date", (USAGE, "")), (file.with_name("none"), "node/data", (FAILED, ""))):
+            done = subprocess.run([harness.program(), "--config", path, "--get", name], capture_output=True, text=True, timeout=RUN_SECONDS)
+            self.assertEqual((done.returncode, done.stdout), wanted, done.stderr)
 
     def expect_calm_start(self, folder):
         """The script repeats no verdict of a cluster that is still forming, and no node warns."""
