@@ -7,7 +7,7 @@
  *  zones, the replicas of a partition stay in distinct zones. Once the cluster spreads them over
  *  machines (machines.h), the same holds for those. Zones come first, and weights last.
  *
- *  The fold knows only the first shard of a node. aligned_slots.h then deals its slots to all.
+ *  The fold knows only the first shard of a node. Its slots are then dealt to all its shards.
  */
 #ifndef CARTWHEEL_CLAIM_H
 #define CARTWHEEL_CLAIM_H
