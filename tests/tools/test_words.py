@@ -71,7 +71,7 @@ LOGGED = re.compile(r'\b(effects_log|effects_halt|effects_aside|gossip_halt|node
 COMPLAINTS = re.compile(r'\b(command_say|command_fail_reply|tour_complain|print_format) \(((?:%s|[^";])*?)\);' % TEXT)
 
 
-# health.c and purge_note.c write their one sentence piece by piece.
+# These files write their one sentence piece by piece.
 PIECES = re.compile(r'\b(fprintf|fputs|s_name) \(((?:%s|[^";])*?)\)[;) ]' % TEXT)
 
 
@@ -93,7 +93,7 @@ class Complaints(harness.Case):
         said = ""
         tools = os.path.join(SOURCE, "tools")
         for path in sorted(glob.glob(tools + "/**/*.c", recursive=True)):
-            pattern = PIECES if os.path.basename(path) in ("health.c", "outlook.c", "purge_note.c", "vote_report.c") else COMPLAINTS
+            pattern = PIECES if os.path.basename(path) in ("health.c", "outlook.c", "vote_report.c") else COMPLAINTS
             with open(path, encoding="utf-8") as file:
                 sentences = [readable(function, arguments) for function, arguments in pattern.findall(file.read())]
             sentences = [sentence for sentence in sentences if len(re.findall("[a-z]{3,}", sentence)) > 3]

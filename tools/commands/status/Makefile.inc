@@ -1,7 +1,6 @@
 ##  Makefile.inc - the commands that show a cluster
 
 libtools_a_SOURCES += \
-	%D%/aside_note.c %D%/aside_note.h \
 	%D%/catch_up.c %D%/catch_up.h \
 	%D%/cmd_hotkeys.c \
 	%D%/cmd_monitor.c \
@@ -21,7 +20,6 @@ libtools_a_SOURCES += \
 	%D%/machine_note.c %D%/machine_note.h \
 	%D%/outlook.c %D%/outlook.h \
 	%D%/prefix_sample.c %D%/prefix_sample.h \
-	%D%/purge_note.c %D%/purge_note.h \
 	%D%/replacement.c %D%/replacement.h \
 	%D%/restart_note.c %D%/restart_note.h \
 	%D%/screen.c %D%/screen.h \

@@ -7,7 +7,6 @@
 
 #include "client/clock.h"
 #include "tools/cli/command.h"
-#include "aside_note.h"
 #include "catch_up.h"
 #include "follower_note.h"
 #include "gateway_note.h"
@@ -21,6 +20,7 @@
 #include "tools/cli/region_report.h"
 #include "tools/cli/broadcast.h"
 #include "tools/common/print.h"
+#include "warnings.h"
 
 #define AGAIN_MS 200 /* between two requests of --wait */
 #define SAY_MS 5000  /* between two progress lines of --wait */
@@ -132,7 +132,7 @@ static void s_print (status_reply_t *status, const json_t *view, const json_t *r
     follower_note_print (stdout, json_object_get (view, "followers"));
     gateway_note_print (stdout, view);
     restart_note_print (stdout, view);
-    aside_note_print (stdout, view);
+    warnings_print (stdout, view, "aside_warnings");
     settings_note_print (stdout, view);
     shard_note_print (stdout, view);
     putchar ('\n');
@@ -180,6 +180,23 @@ static void s_print_time (const status_reply_t *status, cw_client_t *client)
     answer_clear (&answer);
 }
 
+/*  A folder that was set aside may have the only copy of some writes, and only an operator can
+ *  decide what becomes of it. The warning changes neither the health nor an exit status. */
+static void s_warn_of_asides (json_t *warnings, const json_t *reply)
+{
+    json_int_t count = json_integer_value (json_object_get (reply, "asides"));
+    const char *node = json_string_value (json_object_get (reply, "node"));
+    if (count <= 0 || node == NULL)
+        return;
+    char *folders = print_count ((uint64_t) count, "folder");
+    json_array_append_new (
+        warnings, json_sprintf ("%s has set aside %s (aside-* in its data folder), which may have "
+                                "writes that the cluster lacks; see "
+                                "recovery.md#a-folder-was-set-aside",
+                                node, folders));
+    free (folders);
+}
+
 /*  Returns the reply as JSON, with the health and with what the other members have added. */
 static json_t *s_describe (status_reply_t *status, bytes_t reply, const json_t *replies)
 {
@@ -191,7 +208,8 @@ static json_t *s_describe (status_reply_t *status, bytes_t reply, const json_t *
         json_object_set_new (view, "followers", followers);
     catch_up_correct_spares (view, status, replies);
     restart_note_add (view, view, replies);
-    aside_note_add (view, replies);
+    json_t *asides = warnings_collect (view, replies, s_warn_of_asides);
+    warnings_attach (view, "aside_warnings", &asides);
     settings_note_add (view, replies);
     gateway_note_add (view, replies);
     shard_note_add (view, replies);
