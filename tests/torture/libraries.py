@@ -302,7 +302,7 @@ class Libraries:
     def __init__(self, stack, shop, rig, seed):
         def line(gateway):
             return stack.enter_context(contextlib.closing(Line(shop, gateway)))
-        racers, exact_share, gateways = (RACERS, EXACT_SHARE * rig.exact, rig.redis) if rig.story.production else (EXACT_RACERS, 1, [])
+        racers, exact_share, gateways = (RACERS, EXACT_SHARE, rig.redis) if rig.story.production else (EXACT_RACERS, 1, [])
         self.users = [Racer(shop, "%s/racer%d" % (one.name, number), line(one), seed, exact_share)
                       for one in rig.redis for number in range(racers)]
         self.users += [Visitor(shop, one.name + "/visitor", line(one), line(other), seed)

@@ -187,8 +187,7 @@ class Round:
         if self.rig.story.sells:
             self.rig.outages.watch()
         shop = Shop(self.history)
-        if self.rig.story.production or self.rig.exact:
-            self.libraries = Libraries(self.stack, shop, self.rig, self.seed)
+        self.libraries = Libraries(self.stack, shop, self.rig, self.seed)
         self.crowd = Crowd(self.stack, self.rig, shop, self.seed, self.libraries.users if self.libraries else ())
         self.rig.resting = self.crowd.resting
         self.claims = Claims(self.rig, self.options.known)

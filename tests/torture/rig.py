@@ -138,10 +138,9 @@ class Rig:
         self.gateways = [Gateway(name, options + node_options(self.endpoints(turn)), program, self.folder)
                          for turn, name in enumerate(("redis1", "redis2", "redis3" if story.production else "http"))]
         self.redis = [one for one in self.gateways if one.name != "http"]
-        self.exact = "--exact" in subprocess.check_output([program, "redis", "--help"], text=True)  # not before 0.8.0
-        for gateway in self.redis if self.exact else ():
+        for gateway in self.redis:
             gateway.words += ["--exact", "*%s*" % EXACT]
-        for gateway in self.gateways[1:] if self.exact else ():  # That release also takes a socket.
+        for gateway in self.gateways[1:]:
             gateway.port = stack.enter_context(socket.create_server(gateway.address, backlog=socket.SOMAXCONN))
         self.group = [] if story.production or story.upgrade else self.new_group(program, options)
         for gateway in (*self.gateways, *self.group):

@@ -114,7 +114,7 @@ class Sale(overload.SlowDisks):
         for twin in self.twins:
             twin.environment = self.rig.redis[0].environment
             twin.launch()
-        self.stocks = {"stock%s%d" % (EXACT if stock % 2 and self.rig.exact else "/", stock): stock for stock in STOCKS}
+        self.stocks = {"stock%s%d" % (EXACT if stock % 2 else "/", stock): stock for stock in STOCKS}
         for key, stock in self.stocks.items():
             self.rig.need(lambda: self.ask(self.rig.redis[0], "SET", key, stock, "NX") or  # An earlier try may have been stored.
                           self.ask(self.rig.redis[0], "SET", key, stock, "NX", "GET"), "unreadable")

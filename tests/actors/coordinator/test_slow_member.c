@@ -44,7 +44,7 @@ Test (slow_member, it_has_far_more_late_probes_than_most_others)
     cr_expect_eq (s_slow (5, (int[]){0, 20, 0, 30, 1}, 200), NODE (2) | NODE (4));
 }
 
-Test (slow_member, old_trouble_and_old_releases_prove_nothing)
+Test (slow_member, old_trouble_and_missing_reports_prove_nothing)
 {
     cr_expect_eq (s_slow (3, (int[]){0, 30, 0}, 0), 0);
     cr_expect_eq (s_slow (3, (int[]){30, OLD, OLD}, 200), 0);
