@@ -46,4 +46,9 @@ void join_decide (gossip_t *self, effects_t *effects);
 /*  Welcomes the admitted nodes whose rows are in effect. */
 void join_welcome (gossip_t *self, effects_t *effects);
 
+/*  Returns true if the message is a probe, a probe's reply or has a hello, and its sender's release
+ *  is too old. Gossip must then ignore it, so that the sender counts as down and joins nothing.
+ *  After a hello, the logs of both nodes say why. */
+bool join_refuses_old_release (gossip_t *self, const message_t *message, effects_t *effects);
+
 #endif
