@@ -1,6 +1,8 @@
 /*  histogram.h - latencies in microseconds, counted in log-linear buckets as in HdrHistogram. It is
  *  exact to 1/64 of the value, from 0 to about 19 hours, in a fixed 9 KB. Percentiles come from all
  *  values, not from samples.
+ *
+ *  Debian 12 has no package of that library.
  */
 #ifndef CARTWHEEL_HISTOGRAM_H
 #define CARTWHEEL_HISTOGRAM_H

@@ -2,6 +2,8 @@
  *
  *  The shell seeds it from getrandom, the simulator from its seed. A node's name, the time or a
  *  process id is no safe seed: an actor id that occurs twice loses a write (algorithms.md).
+ *
+ *  The C library's generators differ between systems, and a seed must repeat its run everywhere.
  */
 #ifndef CARTWHEEL_RNG_H
 #define CARTWHEEL_RNG_H

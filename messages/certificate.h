@@ -1,5 +1,5 @@
 /*  certificate.h - parses CURVE certificates as CZMQ's zcert writes them, and keys as text (Z85,
- *  ZeroMQ RFC 32).
+ *  ZeroMQ RFC 32). The client library links neither CZMQ nor libzmq, which could do that.
  *
  *      curve
  *          public-key = "40 characters"

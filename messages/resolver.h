@@ -10,6 +10,8 @@
  *
  *  The module needs only getaddrinfo and POSIX threads. A lookup may outlive its resolver, so a
  *  library that contains it must not be unloaded.
+ *
+ *  c-ares is not used, because it bypasses the system's NSS modules.
  */
 #ifndef CARTWHEEL_RESOLVER_H
 #define CARTWHEEL_RESOLVER_H

@@ -1,4 +1,6 @@
 /*  token.h - one MessagePack value after the other, of bytes that passed skim_check.
+ *
+ *  msgpack-c would first build a tree of all values, which took a quarter of a large read.
  */
 #ifndef CARTWHEEL_TOKEN_H
 #define CARTWHEEL_TOKEN_H

@@ -1,4 +1,7 @@
-/*  utf8.h - validates UTF-8, and finds the characters that are safe on a terminal. */
+/*  utf8.h - validates UTF-8, and finds the characters that are safe on a terminal.
+ *
+ *  utf8proc would be a further dependency of each client, and save about 40 lines.
+ */
 #ifndef CARTWHEEL_UTF8_H
 #define CARTWHEEL_UTF8_H
 

@@ -1,4 +1,5 @@
 /*  curve.h - the client's side of CurveZMQ (ZeroMQ RFC 26): mutual authentication and encryption.
+ *  The ciphers are libsodium's. zmtp.h says why libzmq is not used.
  *
  *      client ── hello: the client's transient key ──▶ node
  *             ◀── welcome: the node's transient key, and a cookie ──

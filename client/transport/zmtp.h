@@ -7,6 +7,9 @@
  *  Messages are never queued for a later connection, and a broken connection delivers no replies.
  *  The caller therefore knows which requests may have reached the node. A protocol violation by the
  *  node causes a reconnect.
+ *
+ *  libzmq is not used: it starts threads in the caller's program, hangs after a fork, and can
+ *  abort. Nor does it tell on which connection a request has left.
  */
 #ifndef CARTWHEEL_ZMTP_H
 #define CARTWHEEL_ZMTP_H

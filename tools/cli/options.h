@@ -5,6 +5,8 @@
  *
  *  Options may stand anywhere. Only words with two dashes are options, so a key or a value may
  *  begin with one dash. `--` ends the options.
+ *
+ *  getopt_long takes words with one dash for options, and would replace only the scan of the words.
  */
 #ifndef CARTWHEEL_OPTIONS_H
 #define CARTWHEEL_OPTIONS_H

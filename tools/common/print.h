@@ -2,6 +2,8 @@
  *
  *  Names and messages come from other machines. Bytes that are not printable text (utf8.h) are
  *  always escaped, so that they cannot control the terminal.
+ *
+ *  The tables are drawn here, because libsmartcols would save only about 40 lines.
  */
 #ifndef CARTWHEEL_PRINT_H
 #define CARTWHEEL_PRINT_H

@@ -7,6 +7,8 @@
  *      now, 10 minutes ago, 1h 30m ago  An age that reaches before 1970 gives 0.
  *
  *  Times are ms since 1970.
+ *
+ *  strptime reads the dates. Debian has no safe C library for forms such as "10 minutes ago".
  */
 #ifndef CARTWHEEL_TEXT_TIMESTAMP_H
 #define CARTWHEEL_TEXT_TIMESTAMP_H

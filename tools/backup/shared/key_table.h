@@ -2,6 +2,8 @@
  *
  *  The rows lie in one block, in the order of their insertion. A row takes 23 bytes and its key,
  *  rounded up to a multiple of 8. The index adds 5 to 11 bytes.
+ *
+ *  uthash is not used, because its handle alone takes 56 bytes a row.
  */
 #ifndef CARTWHEEL_KEY_TABLE_H
 #define CARTWHEEL_KEY_TABLE_H

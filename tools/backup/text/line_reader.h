@@ -2,6 +2,8 @@
  *
  *  Lines end with LF, CRLF or CR. UTF-16 is recognised by its byte order mark or its NUL bytes.
  *  Bytes that are invalid in the encoding stay invalid in UTF-8, so only their line is refused.
+ *
+ *  iconv converts the text. No common library detects the encoding.
  */
 #ifndef CARTWHEEL_TEXT_LINE_READER_H
 #define CARTWHEEL_TEXT_LINE_READER_H
