@@ -3,12 +3,12 @@
  *  A member's machine is the host of its peer endpoint, unless node/machine names it. A node may
  *  run as several members, its shards. The first shard has the node's name, and the others name it.
  *
- *  An upgrade moves no slot, and a cluster of 0.8.0 knew no machines. So machines count only after
+ *  An upgrade moves no slot, and folders of 0.8.0 name no machines. So machines count only after
  *  the cluster has begun to spread its replicas over them (actors/gossip/moves/spread.h).
  *
  *  The shards of a node count once in each quorum, majority and median. The one exception is a
  *  *lone node*, whose shards are all members of its region, up or down. Each of them counts in a
- *  quorum, as in 0.9.0. A rule that needs all members still needs each shard.
+ *  quorum. A rule that needs all members still needs each shard.
  */
 #ifndef CARTWHEEL_MACHINES_H
 #define CARTWHEEL_MACHINES_H

@@ -13,7 +13,7 @@
 #define SLOT_BYTES 34u /* size of a row as it is hashed */
 
 #define END_SHIFT 62u /* above all versions, for a row that is final */
-/* number of fields of a member that its revision covers: those of 0.3.0 */
+/* number of fields of a member that its revision covers; all releases must agree on it */
 #define REVISED_FIELDS 15u
 /* versions that are tried for a higher revision of a final row */
 #define TRIES_MIN_COUNT (1u << 10)
@@ -214,15 +214,15 @@ static bool s_member_wins (const member_t *row, const member_t *over)
         return row->joined > over->joined;
     if (row->boots != over->boots)
         return row->boots > over->boots;
-    /* A node of 0.8.0 has stored the rows of others without their machines. */
+    /* Folders of 0.8.0 have the rows of others without their machines. */
     return row->nonce != over->nonce ? row->nonce > over->nonce
                                      : row->machine.size > over->machine.size;
 }
 
 /* ---- exclusions ---- */
 
-/*  Takes a row's exclusions. A row of 0.3.0 says no more than when the last exclusion was. Returns
- *  whether one of them was unknown. */
+/*  Takes a row's exclusions. In folders of 0.3.0, a row says only when the last exclusion was.
+ *  Returns whether one of them was unknown. */
 static bool s_hear (cluster_state_t *self, entry_t *entry, const member_t *row)
 {
     exclusion_t former = {.time = row->left > 0 ? row->left : 1};

@@ -8,7 +8,7 @@
 
 #define CROWDED (LIMIT_MEMBERS_COUNT / 16 * 15) /* rows from which on some are forgotten */
 
-/*  The horizon of all rows; 0 while a member knows of none. */
+/*  The horizon of all rows; 0 while a member's row has none, as in folders of 0.3.0. */
 static uint64_t s_highest (const cluster_state_t *table)
 {
     uint64_t highest = HORIZON_NONE;

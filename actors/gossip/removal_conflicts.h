@@ -10,8 +10,8 @@
  *  - it was written on top of an exclusion that falls.
  *
  *  So the first side stays, and the removals of other sides are undone. The author of the last
- *  valid exclusion is a member, so the cluster is never empty. An exclusion of 0.3.0 has no author,
- *  and therefore no side: it stands.
+ *  valid exclusion is a member, so the cluster is never empty. In folders of 0.3.0, an exclusion
+ *  has no author, and therefore no side: it stands.
  */
 #ifndef CARTWHEEL_REMOVAL_CONFLICTS_H
 #define CARTWHEEL_REMOVAL_CONFLICTS_H

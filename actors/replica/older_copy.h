@@ -32,8 +32,8 @@ typedef struct {
 } older_copy_rule_t;
 
 /*  Returns the brand of all versions that the store has got since its first unconfirmed start. It
- *  is 0 if a release before 0.8.0 made one of those starts, or if the node owns a partition alone:
- *  it then decides conditional writes, whose actors have no brand. */
+ *  is 0 in folders with such a start of a release before 0.8.0, or if the node owns a partition
+ *  alone: it then decides conditional writes, whose actors have no brand. */
 uint32_t older_copy_brand (store_t *store);
 
 /*  Returns an encoded record or hint with only the versions that stay. The result is a view into

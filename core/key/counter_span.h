@@ -14,7 +14,7 @@
 
 /*  A place in the row of adds. */
 typedef struct {
-    uint64_t at;  /* an add's counter, or its hlc if 0.4.0 made it; 0: before the first */
+    uint64_t at;  /* an add's counter, or its hlc in folders of 0.4.0; 0: before the first */
     uint64_t sum; /* of all adds up to it, modulo 2^64 */
 } counter_span_point_t;
 

@@ -68,8 +68,8 @@ static void s_keep_latest (sibling_list_t *siblings)
 }
 
 /*  Returns true if a merge prefers `one` to `other`, two forms of the same version. By their flags,
- *  expired wins over plain, and renewed over expired. Then the greater note wins, because 0.5.0
- *  drops notes. Of two renewals, the one wins that has met increments (SIBLING_SPARES). */
+ *  expired wins over plain, and renewed over expired. Then the greater note wins, because folders
+ *  of 0.5.0 lack notes. Of two renewals, the one wins that has met increments (SIBLING_SPARES). */
 static bool s_is_later (const sibling_t *one, const sibling_t *other)
 {
     if (one->flags != other->flags)

@@ -10,8 +10,8 @@
  *  the values of its write, so it does not go with their witnesses. The write that removes one twin
  *  of it adds a dot to the context, and the other twins then go.
  *
- *  Release 0.5.0 keeps a witness like any version without a value. It would prune one with
- *  SIBLING_DELETED alone, and would take one with a put_id for the first of the twins.
+ *  The folders of all releases hold witnesses in one form: with another flag beside
+ *  SIBLING_DELETED, and without a put_id.
  */
 #ifndef CARTWHEEL_WITNESS_H
 #define CARTWHEEL_WITNESS_H

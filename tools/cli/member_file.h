@@ -5,11 +5,11 @@
  *  NAME@2.members and so on. Each locks its byte of .NAME.lock while it runs.
  *
  *      given ENDPOINT        for each given node
- *      instance HOST PLACE   PLACE is --listen or --follow; 0.9.0 lacks this and `name`
+ *      instance HOST PLACE   PLACE is --listen or --follow; files of 0.9.0 lack it, and `name`
  *      cluster ID
  *      name NAME             of the cluster
  *      avoid ID              for each avoided cluster (affinity.h); void if an address has changed
- *      former ID             the same from 0.10.0; never written, since 0.10.0 would return there
+ *      former ID             the same in files of 0.10.0; it is only read
  *      region NAME           only with regions
  *      node ENDPOINT [KEY]   for each other member; with certificates, its public key in Z85
  */

@@ -57,7 +57,7 @@ static bool s_find_folder (char folder[LIMIT_PATH_BYTES])
 }
 
 /*  For a node whose node/data is overridden. A relative path starts at `home`, if there is one.
- *  Returns false if the node uses `home_file`, as it did with releases before 0.5.0. */
+ *  Returns false if the node uses `home_file`, as for folders of releases before 0.5.0. */
 static bool s_open_in_data (config_draft_t *draft, const char *home, const char *home_file,
                             bool hosts)
 {

@@ -1,8 +1,8 @@
 /*  spread.h - begins to spread replicas over machines (core/machines.h).
  *
  *  The beginning is an entry of the membership log: a Lamport time in a member's row. Each member
- *  copies the earliest into its own row, and so also repeats its machine, which a node of 0.8.0 may
- *  have dropped. From then on CAPABILITY_MACHINES is in use.
+ *  copies the earliest into its own row, and so also repeats its machine, which folders of 0.8.0
+ *  may lack. From then on CAPABILITY_MACHINES is in use.
  *
  *  It begins for one of three causes: an operator's `spread`, the join of a further shard, or an
  *  empty cluster in which a region has enough machines for its replicas, one of them with several

@@ -189,7 +189,7 @@ static void s_check_one (records_t *self, const delta_t *delta)
         delta_t lowering = {.partition = delta->partition, .leaf = delta->leaf};
         lowering.due[kind] = delta->due[kind];
         census_enter (self, lowering);
-        /* A summary of 0.7.0 lacks the reversed dates. */
+        /* In folders of 0.7.0, the summary lacks the reversed dates. */
         recount->late |= kind != DUE_FIXUPS || delta->stable > 0;
     }
 }

@@ -22,8 +22,8 @@
 enum { AT_PARTITIONS = 1, AT_FIRST = 5, AT_MEMBERS = AT_FIRST + NUMBER_BYTES };
 #define HEAD_BYTES (AT_MEMBERS + 8u)
 
-/*  `--verify` of older releases decodes each row of STORE_MEMBERS. So a row is an empty member
- *  record of 0.4.0, and its content is one more field: a bin, whose size ends these bytes. */
+/*  In folders of all releases, each row of STORE_MEMBERS decodes as a member. So a row is an empty
+ *  member, and its content is one more field: a bin, whose size ends these bytes. */
 static const uint8_t s_wrapper[] = {0xdc, 0, 19, 0,    0xa1, '-',  0xa0, 0xa0, 0xa0, 0xa0,
                                     0,    0, 0,  0,    0,    0xc4, 0,    0xc2, 0,    0,
                                     0x90, 0, 0,  0xc6, 0,    0,    0,    0};

@@ -8,7 +8,7 @@
  *
  *  The head row names the first row that counts. Without it there is no summary.
  *
- *  Releases 0.3.0 and 0.4.0 run on such a folder, and leave the summary behind. So the head has a
+ *  Folders on which 0.3.0 or 0.4.0 ran last may have an outdated summary. So the head has a
  *  hash of the identity and the members. Each process writes its nonce there before it changes a
  *  record, and so does a salvage. Only a process that keeps the summary renews that hash.
  */

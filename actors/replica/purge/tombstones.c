@@ -199,7 +199,7 @@ int tombstones_purge (replica_t *self, const event_t *event, effects_t *effects)
     return STORE_OK;
 }
 
-/* ---- STABLE flags of older releases, and dates of wrong clocks ---- */
+/* ---- STABLE flags in folders before 0.8.0, and dates of wrong clocks ---- */
 
 bool tombstones_hidden (const replica_t *self, uint32_t partition)
 {

@@ -7,9 +7,8 @@
  *  changes the record. Each answer waits for a flush, in every durability: a deleted hint that
  *  returns after a crash would restore what the context covered.
  *
- *  Releases before 0.8.0 could purge tombstones in these steps too, and flagged them STABLE
- *  meanwhile. This node objects to such a purge. It removes the flags that its folder has, because
- *  a STABLE record is in no Merkle tree.
+ *  Folders before 0.8.0 may have tombstones that such a purge has flagged STABLE. This node removes
+ *  the flags, because a STABLE record is in no Merkle tree.
  */
 #ifndef CARTWHEEL_TOMBSTONES_H
 #define CARTWHEEL_TOMBSTONES_H

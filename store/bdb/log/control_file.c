@@ -15,7 +15,7 @@ typedef struct {
     lsn_t end;
     lsn_t checkpoint;
     uint64_t checksum; /* of the bytes before it */
-    uint64_t salt;     /* releases before 0.9.0 neither read nor write it */
+    uint64_t salt;     /* Folders before 0.9.0 lack it. */
 } content_t;
 
 static const char s_magic[8] = {'C', 'W', 'f', 'l', 'u', 's', 'h', '1'};

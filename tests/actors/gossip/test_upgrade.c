@@ -1,4 +1,4 @@
-/*  test_upgrade.c - capabilities reach all members, and a node without the required ones is refused. */
+/*  test_upgrade.c - capabilities reach all members, and too old a node is refused. */
 #include "actors/gossip/hello.h"
 #include "core/capabilities.h"
 #include "mesh.h"

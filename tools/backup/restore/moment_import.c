@@ -243,7 +243,7 @@ static void s_tell_moment (const moment_import_t *self, const char *ended, const
                  "%s ends there; if you expected a later moment, its follower has stopped "
                  "or its newest files are missing\n",
                  self->folder.path);
-    /* Release 0.6.0 dated the rounds by the follower's own clock. */
+    /* Backups of 0.6.0 date the rounds by the follower's own clock. */
     if (self->newest_hlc > hlc_at (self->moment->rounds.ended + AHEAD_MS, 0))
         command_say ("warning: the moment has writes with later times than its own, so the clock "
                      "of the follower or of a node was wrong; check the result");

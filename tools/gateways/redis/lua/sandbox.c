@@ -136,8 +136,7 @@ static int s_deny_write (lua_State *lua)
 }
 
 /*  A run may replace a global, as in `unpack = unpack or table.unpack`, and set any member of a
- *  library, such as `math.round`. Redis 7 denies both, but scripts that were written for 0.6.0 may
- *  rely on it. */
+ *  library, such as `math.round`. Redis 7 denies both, but the manual promises them. */
 static int s_write (lua_State *lua)
 {
     luaL_getmetafield (lua, 1, "__index");
