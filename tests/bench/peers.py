@@ -12,8 +12,6 @@ PROMISES = {
     "three: get": MERGED,
     "three: put": "in two processes, and survives both",
     "three batch: put": "on two disks",
-    "etcd: get": "linearizable",
-    "etcd: put": "on two disks, in one order for all",
     "three redis: get": MERGED,
     "three redis: put": "in two processes, and survives both",
     "three shop: put": "on two disks",
@@ -23,7 +21,7 @@ PROMISES = {
     "memcached: get": "the newest value, unless it was evicted",
     "memcached: put": "in one process, until that is full",
 }
-SWAPS = [f"{place}: swap, {clients}" for clients in ("64 clients", "1 client") for place in ("three batch", "etcd")]
+SWAPS = [f"three batch: swap, {clients}" for clients in ("64 clients", "1 client")]
 FIGURES = {"p50_us": "p50, µs", "p99_us": "p99, µs", "ops_s": "a second", "cpu_us": "CPU µs"}
 
 

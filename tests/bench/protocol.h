@@ -26,6 +26,7 @@ typedef struct {
     uint32_t flight;
     bool good;
     bytes_t context;              /* lent until the next call on this connection */
+    bytes_t value;                /* that a get has read; etcd only; lent likewise */
     char why[PROTOCOL_WHY_BYTES]; /* it is not good */
 } answer_t;
 

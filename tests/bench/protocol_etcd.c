@@ -17,6 +17,7 @@
 #define PREFACE "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 #define VALUE_BYTES_MAX 16384u /* a frame's, without settings */
 #define FLIGHTS_MAX 64u        /* of a connection, a power of two */
+#define INDEXED_MAX 8u
 #define FRAME_HEAD_BYTES 9u
 #define WINDOW_BYTES 0x3fffffffu /* bytes that the server may send before a window update */
 
@@ -37,8 +38,11 @@ typedef struct {
     bool answered[FLIGHTS_MAX];    /* a message has come */
     bool open[FLIGHTS_MAX];
     bool swaps;
-    varint_t revisions[FLIGHTS_MAX]; /* of swaps */
-    size_t received;                 /* since the window was opened */
+    varint_t revisions[FLIGHTS_MAX];  /* of swaps */
+    buffer_t messages[FLIGHTS_MAX];   /* that have come */
+    const char *indexed[INDEXED_MAX]; /* the header values in HPACK's table, the oldest first */
+    size_t indexed_count;
+    size_t received; /* since the window was opened */
 } line_t;
 
 /* ---- frames out ---- */
@@ -68,10 +72,19 @@ static void s_open_window (line_t *self)
     self->received = 0;
 }
 
-/*  A header field that is not to be indexed (RFC 7541, 6.2.2), with name and value as they are. */
-static void s_field (buffer_t *headers, const char *name, const char *value)
+/*  A header field is spelled out once (RFC 7541, 6.2.1), and later sent as its index (6.1). No two
+ *  fields have the same value. */
+static void s_field (line_t *self, buffer_t *headers, const char *name, const char *value)
 {
-    uint8_t sizes[3] = {0, (uint8_t) strlen (name), (uint8_t) strlen (value)};
+    for (size_t i = 0; i < self->indexed_count; i++)
+        if (strcmp (self->indexed[i], value) == 0) {
+            buffer_append (headers, &(uint8_t){(uint8_t) (128 | (61 + self->indexed_count - i))},
+                           1);
+            return;
+        }
+    assert (self->indexed_count < INDEXED_MAX);
+    self->indexed[self->indexed_count++] = value;
+    uint8_t sizes[3] = {64, (uint8_t) strlen (name), (uint8_t) strlen (value)};
     buffer_append (headers, sizes, 2);
     buffer_append (headers, name, sizes[1]);
     buffer_append (headers, sizes + 2, 1);
@@ -116,6 +129,8 @@ static void *s_open (const address_t *address)
     uint8_t window[6] = {0, 4}; /* SETTINGS_INITIAL_WINDOW_SIZE */
     stream_open (&self->stream, address->endpoint);
     buffer_init (&self->out, SIZE_MAX);
+    for (size_t i = 0; i < FLIGHTS_MAX; i++)
+        buffer_init (&self->messages[i], SIZE_MAX);
     self->next = 1;
     buffer_append (&self->out, PREFACE, strlen (PREFACE));
     bytes_write_number (window + 2, WINDOW_BYTES, 4);
@@ -135,6 +150,8 @@ static void s_close (void *line)
     line_t *self = line;
     stream_close (&self->stream);
     buffer_clear (&self->out);
+    for (size_t i = 0; i < FLIGHTS_MAX; i++)
+        buffer_clear (&self->messages[i]);
     free (self);
 }
 
@@ -145,15 +162,15 @@ static void s_ask (void *line, const question_t *question)
     assert (question->value.size <= VALUE_BYTES_MAX - 64);
     buffer_init (&headers, 1024);
     buffer_init (&message, SIZE_MAX);
-    s_field (&headers, ":method", "POST");
-    s_field (&headers, ":scheme", "http");
-    s_field (&headers, ":path",
+    s_field (self, &headers, ":method", "POST");
+    s_field (self, &headers, ":scheme", "http");
+    s_field (self, &headers, ":path",
              question->swaps ? "/etcdserverpb.KV/Txn"
              : question->put ? "/etcdserverpb.KV/Put"
                              : "/etcdserverpb.KV/Range");
-    s_field (&headers, ":authority", "bench");
-    s_field (&headers, "content-type", "application/grpc");
-    s_field (&headers, "te", "trailers");
+    s_field (self, &headers, ":authority", "bench");
+    s_field (self, &headers, "content-type", "application/grpc");
+    s_field (self, &headers, "te", "trailers");
     buffer_append (&message, "\0\0\0\0\0", 5);
     self->swaps = question->swaps;
     if (self->swaps)
@@ -169,6 +186,7 @@ static void s_ask (void *line, const question_t *question)
     self->open[place] = true;
     self->flights[place] = question->flight;
     self->answered[place] = false;
+    self->messages[place].size = 0;
     s_frame (self, HEADERS, END_HEADERS, self->next, buffer_view (&headers));
     s_frame (self, DATA, END_STREAM, self->next, buffer_view (&message));
     self->next += 2;
@@ -195,6 +213,31 @@ static bool s_swapped (bytes_t body, varint_t *revision)
     return memcmp (body.data + end, "\x10\x01", 2) == 0;
 }
 
+static size_t s_varint (bytes_t message, size_t *at)
+{
+    size_t number = 0;
+    for (unsigned shift = 0; *at < message.size && shift < 64; shift += 7) {
+        number |= (size_t) (message.data[*at] & 127) << shift;
+        if (message.data[(*at)++] < 128)
+            break;
+    }
+    return number;
+}
+
+/*  Returns the bytes of a field, or none. The message from `at` on has only numbers and bytes. */
+static bytes_t s_find (bytes_t message, size_t at, size_t field)
+{
+    while (at < message.size) {
+        size_t tag = s_varint (message, &at), size = s_varint (message, &at);
+        if ((tag & 7) != 2 || size > message.size - at)
+            continue;
+        if (tag >> 3 == field)
+            return bytes_view (message.data + at, size);
+        at += size;
+    }
+    return bytes_view (NULL, 0);
+}
+
 /*  Takes a frame; whether a call ended by it. */
 static bool s_take (line_t *self, bytes_t head, bytes_t body, answer_t *answer)
 {
@@ -211,6 +254,7 @@ static bool s_take (line_t *self, bytes_t head, bytes_t body, answer_t *answer)
     }
     if (type == DATA && body.size > 0) {
         self->answered[place] = !self->swaps || s_swapped (body, &self->revisions[place]);
+        buffer_append (&self->messages[place], body.data, body.size);
         self->received += body.size;
         if (self->received > WINDOW_BYTES / 2)
             s_open_window (self); /* goes out with the next question */
@@ -221,6 +265,8 @@ static bool s_take (line_t *self, bytes_t head, bytes_t body, answer_t *answer)
     answer->flight = self->flights[place];
     answer->good = type != RESET && self->answered[place];
     answer->context = bytes_view (self->revisions[place].data, self->revisions[place].size);
+    /* RangeResponse.kvs, and its KeyValue.value */
+    answer->value = s_find (s_find (buffer_view (&self->messages[place]), 5, 2), 0, 5);
     if (!answer->good)
         snprintf (answer->why, sizeof answer->why, "etcd refused it");
     return true;

@@ -1,9 +1,18 @@
 """tables.py - puts the figures of a benchmark into docs/benchmarks.md."""
 import os
 import re
+import sys
 import textwrap
 from pathlib import Path
 from typing import Any, Sequence
+
+
+def choose(variable: str, known: list[str]) -> list[str]:
+    """Returns the rows that a variable of the environment names, or all."""
+    chosen = os.environ.get(variable, " ".join(known)).split()
+    for name in set(chosen) - set(known):
+        sys.exit(f"{variable} has no `{name}`; it has: {' '.join(known)}")
+    return [name for name in known if name in chosen]
 
 
 def note(run: dict[str, Any]) -> str:

@@ -11,7 +11,7 @@ With WRITE=1, a whole run puts the tables into docs/benchmarks.md, and the plot 
 Environment:
   ROWS          some of: steady largest cache expiry backlog scrub backup hints join buffered paper (all)
   BENCH_BEFORE  another cartwheeld, which runs each row too; SIDES=before runs only that one
-  PEERS         which other stores run beside their rows (redis etcd); it may be empty
+  PEERS         which other stores run beside their rows (redis); it may be empty
   KEYS          sessions in the store, and as many in the backlog (100000)
   RATE          requests a second (600)
   RUN_SECONDS   a row lasts at least so long (60), for CHECKPOINTS of each node (3), and until its background work is over
@@ -32,19 +32,12 @@ import tail_paper
 import tail_report
 from churn_rig import programs, version
 from tail_rows import KEYS, RATE, ROWS
-from tail_stores import DISK_BYTES, SERVERS, Cartwheel, Etcd, Redis, Store
+from tail_stores import DISK_BYTES, SERVERS, Cartwheel, Redis, Store
 
 PEERS: dict[str, tuple[str, str, Callable[[contextlib.ExitStack], Store]]] = {  # the name in the table, and the program
-    "redis": ("Redis", "redis-server", Redis), "etcd": ("etcd", "etcd", Etcd)}
+    "redis": ("Redis", "redis-server", Redis)}
 PLOT = Path("bench-tail.svg")
 SECTION, PAPER_SECTION = "Tail latency", "The Dynamo paper's measurements"
-
-
-def choose(variable: str, known: list[str]) -> list[str]:
-    chosen = os.environ.get(variable, " ".join(known)).split()
-    for name in set(chosen) - set(known):
-        sys.exit(f"{variable} has no `{name}`; it has: {' '.join(known)}")
-    return [name for name in known if name in chosen]
 
 
 def run_row(name: str, builds: dict[str, Path], peers: list[str]) -> tail_report.Results:
@@ -58,7 +51,7 @@ def run_row(name: str, builds: dict[str, Path], peers: list[str]) -> tail_report
 
 
 def main() -> None:
-    rows, peers = choose("ROWS", [*ROWS, "paper"]), choose("PEERS", list(PEERS))
+    rows, peers = tables.choose("ROWS", [*ROWS, "paper"]), tables.choose("PEERS", list(PEERS))
     writes = os.environ.get("WRITE") == "1"
     if writes and (len(rows) <= len(ROWS) or len(peers) < len(PEERS)):
         sys.exit("WRITE=1 replaces whole tables, so it needs all ROWS and PEERS")

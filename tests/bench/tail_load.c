@@ -38,8 +38,7 @@ static const char *const LOADS[LOADS_COUNT] = {"fill", "sessions", "new"};
 static const struct {
     const char *name;
     const protocol_t *protocol;
-} PROTOCOLS[] = {
-    {"redis", &protocol_redis}, {"redis-wait", &protocol_redis_two}, {"etcd", &protocol_etcd}};
+} PROTOCOLS[] = {{"redis", &protocol_redis}, {"redis-wait", &protocol_redis_two}};
 
 typedef struct {
     void *line;

@@ -10,7 +10,7 @@ import harness
 import large_rig
 from churn_rig import BUILD, Rig
 from cluster import ask
-from real_redis import REDIS, answer, listens
+from real_redis import REDIS, answer
 from subscriber import Subscriber
 
 LATENCY_US, DISK_REQUESTS = 1000, 3000
@@ -137,22 +137,6 @@ class Redis(Store):
 
     def pause_expiry(self, paused: bool) -> None:
         assert answer(self.primary, "DEBUG", "SET-ACTIVE-EXPIRE", int(not paused)) == b"OK"
-
-
-class Etcd(Store):
-    """Three members with default settings. The clients use all of them."""
-    protocol = "etcd"
-
-    def __init__(self, stack: contextlib.ExitStack) -> None:
-        super().__init__(stack)
-        self.endpoints = harness.free_endpoints(SERVERS)
-        clients, peers = ([one.replace("tcp", "http") for one in some] for some in (self.endpoints, harness.free_endpoints(SERVERS)))
-        members = ",".join(f"m{number}={url}" for number, url in enumerate(peers))
-        for number, disk in enumerate(self.disks):
-            self.spawn("etcd", "--name", f"m{number}", "--data-dir", disk.disk / "data", "--initial-cluster", members,
-                       "--listen-client-urls", clients[number], "--advertise-client-urls", clients[number],
-                       "--listen-peer-urls", peers[number], "--initial-advertise-peer-urls", peers[number], stderr=subprocess.DEVNULL)
-        harness.wait_for(lambda: all(map(listens, map(harness.host_port, self.endpoints))), "etcd to listen", START_SECONDS)
 
 
 def drop_cached(folder: Path) -> None:

@@ -20,6 +20,7 @@ import xml.dom.minidom
 from pathlib import Path
 
 import harness
+from cartwheel import Client
 from sources import SOURCE
 
 BUILD = os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harness.program())
@@ -39,6 +40,7 @@ OWN = {"region-locks": {"CUTS": "1"},
        "peak": {"BENCH_BEFORE": ""},
        "flash-sale": {"GATEWAYS": "2", "FLUSHES": "3", "RATE": "50", "BENCH_BEFORE": ""},
        "shards": {"SHARDS": "1 2", "LOADS": "mix puts gets", "FACTOR": "2", "BENCH_BEFORE": ""},
+       "ycsb": {"STORES": "cartwheel", "RUN_SECONDS": "0.1"},  # test_ycsb has the other stores
        "ranking": {"RUN_SECONDS": "0.1"},
        "redis-cost": {"RUN_SECONDS": "0.1"}}
 
@@ -100,6 +102,45 @@ class Bench(harness.Case):
         said = bench.communicate(timeout=120)[0]
         self.assertEqual(bench.returncode, 0, said)
         self.assertRegex(said, r"three batch: swap, 1 client +\d")
+
+    def ycsb(self, **variables):
+        small = {"ROUNDS": "1", "RUN_SECONDS": "0.2", "KEYS": "100", "WORKLOADS": "A F", "WRITE": ""}
+        done = subprocess.run(["make", "-s", "-C", BUILD, "bench", "OF=ycsb", *map("=".join, {**small, **variables}.items())],
+                              env=dict(os.environ, TMPDIR=self.temporary), capture_output=True, text=True, timeout=600)
+        self.assert_nothing_left()
+        return done
+
+    def test_ycsb(self):
+        """Each store has a row, or is left out by name."""
+        for fields in "1", "10":
+            done = self.ycsb(FIELDS=fields)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertRegex(done.stderr, r"load, Cartwheel [\d.]+: 100 operations\n(.*\n)*F, Cartwheel [\d.]+: [1-9]")
+            for name in "etcd", "MongoDB", "Valkey":
+                self.assertRegex(done.stdout, r"\| F: read, modify, write \| %s [\d.]+ \| \d|%s is left out, because" % (name, name))
+
+    def test_ycsb_writes_only_whole_tables(self):
+        done = subprocess.run([sys.executable, "-B", os.path.join(SOURCE, "tests/bench/ycsb.py")], capture_output=True, text=True,
+                              env=dict(os.environ, WRITE="1", PATH=self.temporary, PEERS_FOLDER=self.temporary,
+                                       PYTHONPATH=os.path.dirname(harness.__file__)), timeout=120)
+        self.assertIn("MongoDB is left out, because it is not installed", done.stdout, done.stderr)
+        self.assertIn("needs all STORES", done.stderr)
+        self.assertEqual(done.returncode, 1)
+
+    def test_ycsb_notices_a_wrong_value(self):
+        subprocess.run(["make", "-s", "-C", BUILD, "tests/bench/ycsb_load"], check=True, stdout=subprocess.DEVNULL)
+        with harness.Node() as node, Client(node.client_endpoint) as client:
+            def turn(workload):
+                words = [os.path.join(BUILD, "tests/bench/ycsb_load"), "cartwheel", workload, "2", "1", "0.2", node.client_endpoint]
+                return json.loads(subprocess.run(words, capture_output=True, check=True, timeout=120).stdout)
+            self.assertEqual(turn("load")["done"], 2)
+            self.assertEqual(turn("C")["wrong"], 0)
+            for key in list(client.keys()):
+                value = client.get(key).values[0]
+                client.set(key, value[:-1] + bytes([value[-1] ^ 1]))
+            damaged = turn("C")
+            self.assertEqual(damaged["done"], 0)
+            self.assertGreater(damaged["wrong"], 0)
 
     def test_steady(self):
         """No key is purged in so short a run, and the table says so."""

@@ -1,0 +1,139 @@
+#!/usr/bin/python3
+"""ycsb.py - YCSB's workloads A, B, C and F on Cartwheel, etcd, MongoDB and Valkey (docs/benchmarks.md).
+
+All stores start and are loaded once, and then take turns. ycsb_stores.py has their settings, and ycsb_load.c their clients. The script
+prints a table of the medians. It fails if an operation has failed, or has read a wrong or stale value. With WRITE=1, it replaces the
+tables in docs/benchmarks.md and README.md.
+
+Variables, which follow the command, as in `make bench OF=ycsb ROUNDS=1`:
+  ROUNDS        turns of each store on each workload (3)
+  RUN_SECONDS   of a turn (10); a round of all stores and workloads takes 18 times as long
+  KEYS          records of 1,000 bytes (50000); 1 measures a hot key
+  FIELDS        of a record, 1 or 10 (1); an update writes one of them
+  WORKLOADS     some of: A B C F (all)
+  STORES        some of: cartwheel etcd mongodb valkey (all that are installed)
+  PEERS_FOLDER  its bin/ has the other stores, unless they are on the PATH (peers/ in the build folder, which `make peers` fills)
+"""
+import contextlib
+import json
+import os
+import re
+import statistics
+import subprocess
+import sys
+import textwrap
+import time
+from pathlib import Path
+
+import harness
+import tables
+from churn_rig import BUILD
+from ycsb_stores import Cartwheel, Etcd, MongoDB, Store, Valkey
+
+ROUNDS = int(os.environ.get("ROUNDS") or 3)
+SECONDS = float(os.environ.get("RUN_SECONDS") or 10)
+KEYS = int(os.environ.get("KEYS") or 50000)
+FIELDS = int(os.environ.get("FIELDS") or 1)
+WORKLOADS = {"A": "half updates", "B": "5 % updates", "C": "only reads", "F": "read, modify, write"}
+STORES: dict[str, type[Store]] = {kind.name.lower(): kind for kind in (Cartwheel, Etcd, MongoDB, Valkey)}
+FAULTS = ("failed", "wrong", "stale")
+FIGURES = {"rate": "a second", "p99_ms": "p99, ms", "servers_us": "CPU µs", "clients_us": "the clients' CPU µs", "written": "bytes written"}
+
+Figures = dict[str, float]
+Results = dict[str, dict[str, Figures]]  # by workload, and by the store's title
+
+
+def choose_stores() -> dict[str, type[Store]]:
+    """Returns the stores by their titles, and names those that are left out."""
+    chosen = {}
+    for kind in map(STORES.__getitem__, tables.choose("STORES", list(STORES))):
+        version = kind.version()
+        if version is None:
+            print(f"{kind.name} is left out, because it is not installed; `make peers` fetches it")
+        elif version < kind.oldest:
+            print(f"{kind.name} is left out, because it is older than {'%d.%d' % kind.oldest}; `make peers` fetches a newer one")
+        elif FIELDS > 1 and not kind.has_fields:
+            print(f"{kind.name} is left out, because its values have no fields")
+        else:
+            chosen[f"{kind.name} {version[0]}.{version[1]}"] = kind
+    return chosen
+
+
+def take_turn(store: Store, workload: str) -> Figures:
+    words = [store.name.lower(), workload, KEYS, FIELDS, SECONDS, *store.wait_for(store.endpoints, "to serve")]
+    before = store.usage()
+    done = subprocess.run([BUILD / "tests/bench/ycsb_load", *map(str, words)], stdout=subprocess.PIPE, preexec_fn=harness._follow_parent)
+    if done.returncode != 0:
+        sys.exit(f"the clients of {store.name} have failed")
+    seconds, written = (now - then for now, then in zip(store.usage(), before))
+    turn: Figures = json.loads(done.stdout)
+    count = max(1, turn["done"])
+    return {**turn, "servers_us": 1e6 * seconds / count, "clients_us": 1e6 * turn["cpu_seconds"] / count, "written": written / count}
+
+
+def measure(kinds: dict[str, type[Store]], workloads: list[str]) -> tuple[Results, list[str]]:
+    """Returns the medians, and a sentence for each turn with a fault."""
+    turns: dict[str, dict[str, list[Figures]]] = {workload: {title: [] for title in kinds} for workload in ["load", *workloads]}
+    with contextlib.ExitStack() as stack:
+        stores = {title: kind(stack) for title, kind in kinds.items()}
+        for workload in ["load", *workloads * ROUNDS]:
+            for title, store in stores.items():
+                turns[workload][title].append(turn := take_turn(store, workload))
+                print(f"{workload}, {title}: {turn['done']:,} operations", file=sys.stderr, flush=True)
+    faults = [f"{workload}, {title}: " + ", ".join(f"{turn[fault]} {fault}" for fault in FAULTS)
+              for workload, row in turns.items() for title, some in row.items() for turn in some if any(map(turn.get, FAULTS))]
+    return {workload: {title: {name: statistics.median(turn[name] for turn in some) for name in FIGURES}
+                       for title, some in turns[workload].items()} for workload in workloads}, faults
+
+
+def rounded(figure: float) -> str:
+    """Keeps three digits, and no fractions from 100 on."""
+    return f"{float('%.3g' % figure):,.{int(0 < figure < 100)}f}"
+
+
+def markdown(rows: list[list[str]], texts: int) -> list[str]:
+    """The first `texts` columns have no figures."""
+    rule = ["---"] * texts + ["---:"] * (len(rows[0]) - texts)
+    return ["| " + " | ".join(row) + " |" for row in (rows[0], rule, *rows[1:])]
+
+
+def table(results: Results) -> list[str]:
+    rows = [["workload", "store", *FIGURES.values(), "Cartwheel's rate to it"]]
+    for workload, stores in results.items():
+        ours = [figures["rate"] for title, figures in stores.items() if title.startswith(Cartwheel.name)]
+        for title, figures in stores.items():
+            compared = ours and figures["rate"] and not title.startswith(Cartwheel.name)
+            rows.append([f"{workload}: {WORKLOADS[workload]}", title, *(rounded(figures[name]) for name in FIGURES),
+                         f"{ours[0] / figures['rate']:.1f}" if compared else ""])
+    return markdown(rows, 2)
+
+
+def write_readme(results: Results) -> None:
+    """README.md has only the rates of two workloads."""
+    rows = [["operations a second", *(title.split()[0] for title in results["A"])],
+            *([WORKLOADS[workload], *(rounded(figures["rate"]) for figures in results[workload].values())] for workload in "AC")]
+    page = Path(os.environ["CARTWHEEL_SOURCE"], "README.md")
+    text, count = re.subn(rf"(?m)^\| {rows[0][0]} \|.*\n(\|.*\n)*", "\n".join(markdown(rows, 1)) + "\n", page.read_text(encoding="utf-8"))
+    assert count == 1, "README.md must have one such table"
+    page.write_text(text, encoding="utf-8")
+
+
+def main() -> None:
+    kinds, workloads, writes = choose_stores(), tables.choose("WORKLOADS", list(WORKLOADS)), os.environ.get("WRITE") == "1"
+    if writes and (len(kinds) < len(STORES) or len(workloads) < len(WORKLOADS) or SECONDS < 10):
+        sys.exit("WRITE=1 replaces whole tables, so it needs all STORES and WORKLOADS, one field, and turns of 10 s or more")
+    load_average = os.getloadavg()[0]
+    results, faults = measure(kinds, workloads)
+    rounds = f"Medians of {ROUNDS} turns" if ROUNDS > 1 else "One run: turns"
+    lines = [*table(results), "", textwrap.fill(f"{rounds} of {SECONDS:g} s on {KEYS:,} records: {time.strftime('%Y-%m-%d')}, "
+                                                f"{os.cpu_count()} cores, load average {load_average:.1f} before it.", 100)]
+    print(*lines, sep="\n")
+    if faults:
+        sys.exit("\n".join(["These turns had faults, so their figures do not count:", *faults]))
+    if writes:
+        tables.replace("YCSB", "workload", lines)
+        write_readme(results)
+
+
+if __name__ == "__main__":
+    main()
