@@ -12,7 +12,6 @@ libcore_a_SOURCES += \
 	%D%/minting.c %D%/minting.h \
 	%D%/own_context.c %D%/own_context.h \
 	%D%/patch_exchange.c %D%/patch_exchange.h \
-	%D%/recent_mints.c %D%/recent_mints.h \
 	%D%/relay.c %D%/relay.h \
 	%D%/tickets.c %D%/tickets.h \
 	%D%/writes.c %D%/writes.h
