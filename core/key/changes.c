@@ -276,7 +276,7 @@ static void s_keep_ends (applying_t *self, const object_t *local)
     for (size_t i = 0; i < local->siblings.count; i++) {
         const sibling_t *sibling = &local->siblings.items[i];
         step_t *put = s_find (self, sibling->field, EDIT_PUT);
-        uint64_t ends_ms = sibling->ends > 0 ? sibling->ends : UINT64_MAX;
+        uint64_t ends_ms = version_times (sibling).own_ms;
         if (put != NULL && sibling_is (sibling, KIND_VALUE | KIND_DAMAGE) &&
             key_expiry_visible_until (&ends, sibling) > self->changer->wall_ms &&
             ends_ms > put->present_ms)
@@ -342,7 +342,7 @@ static void s_take_shares (applying_t *self, const object_t *local, sibling_list
             share->dot.counter = 0;
         else if (lifetime_continues (self->changer->writer, share) &&
                  counter_share_take (share, &add->edit.amount)) {
-            add->origin = counter_share_origin (share);
+            add->origin = version_share (share).origin;
             share->dot.counter = 0;
         }
     }
@@ -467,8 +467,7 @@ bool changes_apply (const changes_t *changes, const changer_t *changer, const ob
     if (self.ends > 0) {
         sibling_t end = key_expiry_make (s_dot (&self), s_expiry_hlc (&self), self.ends);
         if (changer->writer != NULL)
-            end.note =
-                changer->writer->seen.since < end.hlc ? changer->writer->seen.since : end.hlc;
+            version_set_since (&end, changer->writer->seen.since);
         end.put_id = context_dot_as_id (s_end_id (changer->put_id));
         siblings->items[siblings->count++] = end;
     }

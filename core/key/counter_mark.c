@@ -136,7 +136,7 @@ void counter_mark_leave_trace (object_t *object, bytes_t field, dot_t dot, uint6
 
 bool counter_mark_is_trace (const sibling_t *sibling)
 {
-    return sibling_is (sibling, KIND_MARK) && counter_share_read (sibling).dot.actor == 0;
+    return sibling_is (sibling, KIND_MARK) && version_mark (sibling).is_trace;
 }
 
 static bool s_is_present_share (const item_t *item)

@@ -5,7 +5,7 @@
 
 counter_span_t counter_span_of (const object_t *field, const sibling_t *share)
 {
-    dot_t origin = counter_share_origin (share);
+    dot_t origin = version_share (share).origin;
     counter_span_t span = {.to.at = share->dot.counter, .share = share};
     if (origin.counter == 0)
         span.to.at = share->hlc > 0 ? share->hlc : 1;
@@ -18,7 +18,7 @@ counter_span_t counter_span_of (const object_t *field, const sibling_t *share)
         if (read.dot.actor == share->dot.actor && at >= origin.counter && at > span.from.at &&
             at < span.to.at) {
             span.from = (counter_span_point_t){at, (uint64_t) read.sum};
-            span.note = origin.actor != share->dot.actor ? mark : NULL;
+            span.mark = version_share (share).restored ? mark : NULL;
         }
     }
     span.to.sum = span.from.sum + (uint64_t) counter_share_net (field, share);

@@ -21,7 +21,7 @@ typedef struct {
 typedef struct {
     counter_span_point_t from, to; /* the add at `from` is not in it */
     const sibling_t *share;
-    const sibling_t *note; /* the mark of a restored share, or NULL */
+    const sibling_t *mark; /* of a restored share, or NULL */
     bool growing;          /* its actor may still add to it, so it is not to be replaced */
 } counter_span_t;
 

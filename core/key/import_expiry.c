@@ -11,7 +11,7 @@
 /*  Returns true if the version is a value or a share whose own expiry time has not passed. */
 static bool s_is_content (const sibling_t *version, uint64_t wall_ms)
 {
-    return sibling_is (version, KINDS_LIVE) && (version->ends == 0 || version->ends > wall_ms);
+    return sibling_is (version, KINDS_LIVE) && version_times (version).own_ms > wall_ms;
 }
 
 /* ---- the sides ---- */
@@ -103,7 +103,7 @@ void import_expiry_settle (const import_expiry_t *self, const import_side_t *sid
             stays = side->expiry_ms > 0 || renews;
         else if (!side->running && sibling_is (&version, KINDS_LIVE))
             its_ms = key_expiry_of (&side->expiries, &version);
-        version.note = its_ms < UINT64_MAX ? its_ms : 0;
+        version_note_key_expiry (&version, its_ms);
         if (!stays && sibling_is_latest (&version))
             key_expiry_empty (&version);
         if (stays || sibling_is_latest (&version))
@@ -118,7 +118,7 @@ bool import_expiry_has_content (const object_t *merged, const context_t *seen, u
 {
     for (size_t i = 0; i < merged->siblings.count; i++) {
         const sibling_t *version = &merged->siblings.items[i];
-        dot_t named = context_id_as_dot (version->put_id);
+        dot_t named = version_value (version).extended;
         bool extends = !sibling_is (version, KINDS_COUNTED) && named.counter > 0 &&
                        context_covers_in (&merged->context, version->field, named);
         if (s_is_content (version, wall_ms) &&
@@ -206,8 +206,7 @@ static void s_choose_expiries (expiry_plan_t *self, const sibling_t *chosen)
         return;
     /* The new version keeps the old clock, so that a client's concurrent renewal wins. */
     self->made = key_expiry_make ((dot_t){0}, chosen ? chosen->hlc : UNDATED_HLC, self->expiry_ms);
-    since = since < self->made.hlc ? since : self->made.hlc;
-    self->made.note = since;
+    version_set_since (&self->made, since);
     self->expiries = (key_expiries_t){.count = 1, .items = {&self->made}};
 }
 

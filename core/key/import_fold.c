@@ -19,8 +19,8 @@ static bool s_has_origin (const object_t *side, sibling_kind_t kind, const sibli
 {
     for (size_t i = 0; i < side->siblings.count; i++)
         if (sibling_is (&side->siblings.items[i], kind) &&
-            context_compare_dots (counter_share_origin (&side->siblings.items[i]),
-                                  counter_share_origin (share)) == 0)
+            context_compare_dots (version_share (&side->siblings.items[i]).origin,
+                                  version_share (share).origin) == 0)
             return true;
     return false;
 }
@@ -75,7 +75,7 @@ static bool s_may_hold (const object_t *present, const object_t *filed, const si
         const sibling_t *share = &present->siblings.items[i];
         if (!sibling_is (share, KIND_SHARE) || object_covers (&filed->context, share))
             continue;
-        dot_t origin = counter_share_origin (share);
+        dot_t origin = version_share (share).origin;
         bool separate = s_has_origin (filed, KIND_SHARE, share);
         if (!separate && (share->hlc < fold->hlc || counter_fold_names (fold, origin.actor) ||
                           (origin.counter > 0 && context_covers (&filed->context, origin))))

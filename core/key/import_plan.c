@@ -111,7 +111,7 @@ static const sibling_t *s_find_latest (const object_t *field)
  *  of an earlier one, and names the same version. */
 static bytes_t s_extend (planner_t *self, const sibling_t *version)
 {
-    dot_t named = context_id_as_dot (version->put_id);
+    dot_t named = version_value (version).extended;
     bool inherits = sibling_is_latest (version) && named.counter > 0 &&
                     context_covers_in (&self->next.base->context, version->field, named);
     /* Another cluster may keep an equal extension after this one has dropped its own. */
@@ -199,7 +199,7 @@ static void s_plan_value (planner_t *self, sides_t *field, bytes_t value)
 static bool s_has_origin (const sibling_t *version, dot_t origin)
 {
     return sibling_is (version, KIND_SHARE) &&
-           context_compare_dots (counter_share_origin (version), origin) == 0;
+           context_compare_dots (version_share (version).origin, origin) == 0;
 }
 
 /*  Whether the field has this share, under whatever dot. */
@@ -207,7 +207,7 @@ static bool s_has_share (const object_t *field, const sibling_t *share)
 {
     for (size_t i = 0; i < field->siblings.count; i++)
         if (field->siblings.items[i].hlc == share->hlc &&
-            s_has_origin (&field->siblings.items[i], counter_share_origin (share)))
+            s_has_origin (&field->siblings.items[i], version_share (share).origin))
             return true;
     return false;
 }
@@ -216,7 +216,7 @@ static bool s_has_share (const object_t *field, const sibling_t *share)
  *  same origin. If a side holds two of them, the later one began after the other's delete. */
 static bool s_overlap (const sides_t *field, const sibling_t *share, const sibling_t *other)
 {
-    dot_t origin = counter_share_origin (share);
+    dot_t origin = version_share (share).origin;
     if (!s_has_origin (other, origin))
         return false;
     return origin.counter > 0 || share->hlc == other->hlc ||
@@ -239,10 +239,8 @@ static const sibling_t *s_find_share (const sides_t *field, const object_t *side
 /*  Whether `later` may have begun after a delete of `share`, although it has the same origin. */
 static bool s_is_unclear (const sibling_t *share, const sibling_t *later)
 {
-    int64_t before = 0, after = 0;
-    counter_share_take (share, &before);
-    counter_share_take (later, &after);
-    return counter_share_origin (share).counter == 0 && later->hlc > share->hlc &&
+    int64_t before = version_share (share).sum, after = version_share (later).sum;
+    return version_share (share).origin.counter == 0 && later->hlc > share->hlc &&
            (before > 0 ? after < before : before < 0 && after > before);
 }
 
@@ -257,7 +255,7 @@ static counter_spans_t s_spans (const sides_t *field, const object_t *side, cons
             continue;
         counter_span_t span = counter_span_of (side, other);
         span.growing =
-            side == &field->merged && other->dot.actor == counter_share_origin (share).actor;
+            side == &field->merged && other->dot.actor == version_share (share).origin.actor;
         counter_spans_add (&spans, span);
     }
     return spans;
@@ -274,7 +272,7 @@ static void s_want (counter_spans_t *wanted, const counter_spans_t *spans,
 
 static void s_add_span (planner_t *self, sides_t *field, const counter_span_t *span)
 {
-    dot_t origin = counter_share_origin (span->share);
+    dot_t origin = version_share (span->share).origin;
     uint64_t tag = origin.actor + ++field->restored * TAG_STEP;
     addition_t total = {.dot = {tag, origin.counter > 0 ? span->to.at : 0},
                         .hlc = span->share->hlc,
@@ -298,8 +296,8 @@ static void s_set_spans (planner_t *self, sides_t *field, const counter_spans_t 
         if (counter_spans_find (wanted, span) && counter_spans_find (merged, span) == span)
             continue;
         state_draft_drop (&self->next, span->share);
-        if (span->note)
-            state_draft_drop (&self->next, span->note);
+        if (span->mark)
+            state_draft_drop (&self->next, span->mark);
     }
     for (size_t i = 0; i < wanted->count; i++)
         if (!counter_spans_find (merged, &wanted->items[i]))
@@ -440,7 +438,7 @@ static bool s_is_obsolete (const planner_t *self, const sibling_t *version)
         return false;
     object_t field = state_draft_field (&self->filed, version->field);
     object_t present = state_draft_field (&self->present, version->field);
-    dot_t named = context_id_as_dot (version->put_id);
+    dot_t named = version_value (version).extended;
     if (sibling_is_latest (version))
         return named.counter > 0 && context_covers_in (&filed->context, version->field, named) &&
                !s_find_dot (&field, named) &&
@@ -449,7 +447,7 @@ static bool s_is_obsolete (const planner_t *self, const sibling_t *version)
     for (size_t i = 0; version && i < present.siblings.count; i++) {
         if (context_covers_in (&filed->context, version->field, version->dot))
             return !s_find_dot (&field, version->dot);
-        version = s_find_dot (&present, context_id_as_dot (version->put_id));
+        version = s_find_dot (&present, version_value (version).extended);
     }
     return false;
 }

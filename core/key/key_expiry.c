@@ -24,27 +24,27 @@ void key_expiry_collect (const object_t *object, key_expiries_t *ends)
 
 uint64_t key_expiry_read (const sibling_t *end)
 {
-    return bytes_read_number (end->value.data, EXPIRY_BYTES);
+    return version_expiry (end).expiry_ms;
 }
 
 uint64_t key_expiry_of (const key_expiries_t *ends, const sibling_t *version)
 {
-    uint64_t noted_ms = version->note > 0 ? version->note : UINT64_MAX, ends_ms = noted_ms;
+    uint64_t noted_ms = version_times (version).noted_key_ms, ends_ms = noted_ms;
     for (size_t i = ends->count; i-- > 0;) {
         const sibling_t *end = ends->items[i];
         uint64_t its_ms = key_expiry_read (end);
         if (end->hlc < version->hlc) /* It applies to writes made before it passes. */
             ends_ms = version->hlc >> 16 < its_ms ? its_ms : noted_ms;
-        else if (end->hlc >> 16 < ends_ms || end->note <= version->hlc) /* a timely renewal */
-            ends_ms = its_ms;
+        else if (end->hlc >> 16 < ends_ms || version_expiry (end).since_hlc <= version->hlc)
+            ends_ms = its_ms; /* a timely renewal */
     }
     return ends_ms;
 }
 
 uint64_t key_expiry_visible_until (const key_expiries_t *ends, const sibling_t *version)
 {
-    uint64_t key_ms = key_expiry_of (ends, version);
-    return version->ends > 0 && version->ends < key_ms ? version->ends : key_ms;
+    uint64_t key_ms = key_expiry_of (ends, version), own_ms = version_times (version).own_ms;
+    return own_ms < key_ms ? own_ms : key_ms;
 }
 
 bool key_expiry_any (const object_t *object)

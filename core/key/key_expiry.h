@@ -6,9 +6,9 @@
  *
  *  A write to an expired key removes nothing, because another node may have a renewal. So a state
  *  may have expired versions beside live ones. A reader computes the expiry time of each from the
- *  expiry versions and from `sibling_t.note`. The *note* of a value or a share is the key's expiry
- *  time as its writer saw it, or 0. The note of an expiry version is its *since*: the hybrid clock
- *  from which its writer saw versions alive.
+ *  expiry versions and from its *note*, which is the key's expiry time as its writer saw it. The
+ *  *since* of an expiry version is the hybrid clock from which its writer saw versions alive.
+ *  version.h decodes both.
  *
  *  Times are ms since 1970, and UINT64_MAX is never.
  */
@@ -16,6 +16,7 @@
 #define CARTWHEEL_KEY_EXPIRY_H
 
 #include "object.h"
+#include "version.h"
 
 #define KEY_EXPIRIES_COUNT 32u /* A reader considers this many expiry versions, the newest ones. */
 

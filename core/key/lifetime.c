@@ -17,14 +17,16 @@ lifetime_t lifetime_view (const object_t *object, uint64_t time_ms)
         uint64_t its_ms = is_expiry ? key_expiry_read (sibling) : key_expiry_of (&ends, sibling);
         if (its_ms <= time_ms)
             ended.ends_ms = its_ms > ended.ends_ms ? its_ms : ended.ends_ms;
-        else if (!is_expiry && (sibling->ends == 0 || sibling->ends > time_ms)) {
+        else if (!is_expiry && version_times (sibling).own_ms > time_ms) {
             alive.ends_ms = its_ms > alive.ends_ms ? its_ms : alive.ends_ms;
             alive.since = sibling->hlc < alive.since ? sibling->hlc : alive.since;
         }
     }
     /* A new expiry time replaces those that have not passed, so it inherits their `since`. */
-    for (size_t i = 0; i < ends.count && key_expiry_read (ends.items[i]) > time_ms; i++)
-        alive.since = ends.items[i]->note < alive.since ? ends.items[i]->note : alive.since;
+    for (size_t i = 0; i < ends.count && key_expiry_read (ends.items[i]) > time_ms; i++) {
+        uint64_t since = version_expiry (ends.items[i]).since_hlc;
+        alive.since = since < alive.since ? since : alive.since;
+    }
     return alive.ends_ms > 0 ? alive : ended;
 }
 
@@ -124,7 +126,7 @@ bool lifetime_is_outlived (const sibling_t *sibling, const void *writer)
     if (sibling_is (sibling, KIND_EXPIRY))
         return context_compare_dots (sibling->dot, newest->dot) != 0;
     uint64_t its_ms = key_expiry_of (&self->ends, sibling);
-    return sibling_is (sibling, KINDS_LIVE) && sibling->hlc < newest->note &&
+    return sibling_is (sibling, KINDS_LIVE) && sibling->hlc < version_expiry (newest).since_hlc &&
            its_ms <= newest->hlc >> 16 && its_ms <= self->time_ms;
 }
 

@@ -4,8 +4,8 @@
  *  them all. A kind is stored as a mix of flags, whose bytes disk-format.md fixes. Only
  *  core/key/ reads or sets those flags; other code asks for the kind.
  *
- *  A version belongs to the field that it names, or else to the key's own value. view.h computes
- *  what a reader sees of all versions together.
+ *  A version belongs to the field that it names, or else to the key's own value. version.h decodes
+ *  each kind, and view.h computes what a reader sees of all versions together.
  */
 #ifndef CARTWHEEL_SIBLING_H
 #define CARTWHEEL_SIBLING_H

@@ -120,14 +120,14 @@ Test (counter_share, keeps_its_origin_until_it_is_deleted)
         s_add (&state, (dot_t){7, counter}, "", 1);
     cr_assert_eq (object_decode (state, &object), 0);
     cr_assert_eq (
-        context_compare_dots (counter_share_origin (object.siblings.items), (dot_t){7, 3}), 0);
+        context_compare_dots (version_share (object.siblings.items).origin, (dot_t){7, 3}), 0);
     bytes_t tombstone = object_encode (&(object_t){.context = object.context});
     object_clear (&object);
     s_merge (&state, tombstone);
     s_add (&state, (dot_t){7, 6}, "", 1);
     cr_assert_eq (object_decode (state, &object), 0);
     cr_assert_eq (
-        context_compare_dots (counter_share_origin (object.siblings.items), (dot_t){7, 6}), 0);
+        context_compare_dots (version_share (object.siblings.items).origin, (dot_t){7, 6}), 0);
     object_clear (&object);
     bytes_clear (&tombstone);
     bytes_clear (&state);

@@ -34,7 +34,7 @@ static bool s_is_in (const bytes_map_t *fields, const sibling_t *version)
  *  It may have the backup's increments already. */
 static bool s_sets_count (const sibling_t *share)
 {
-    return counter_share_origin (share).actor == share->hlc;
+    return version_share (share).sets_count;
 }
 
 /* ---- deletes ---- */
@@ -103,7 +103,7 @@ static bool s_is_recent_sum (const newer_writes_t *self, const object_t *wanted,
 {
     if (!sibling_is (version, KIND_SHARE) || s_sets_count (version))
         return false;
-    dot_t origin = counter_share_origin (version);
+    dot_t origin = version_share (version).origin;
     bool begun = counter_share_is_decided (version->dot) &&
                  origin.counter / 1000 >= self->began_ms &&
                  origin.counter / 1000 < self->surveyed_ms;

@@ -117,7 +117,7 @@ static bool s_has_grown (const seen_t *self, const sibling_t *sibling)
 {
     if (!sibling_is (sibling, KINDS_COUNTED) || object_covers (&self->given.context, sibling))
         return false;
-    dot_t origin = counter_share_origin (sibling);
+    dot_t origin = version_share (sibling).origin;
     return !origin.counter || context_covers_in (&self->given.context, sibling->field, origin);
 }
 
