@@ -16,7 +16,6 @@ libclient_a_SOURCES = \
 	%D%/many.c %D%/many.h \
 	%D%/mode.h \
 	%D%/node_list.c %D%/node_list.h \
-	%D%/number.c %D%/number.h \
 	%D%/process.c %D%/process.h \
 	%D%/result.c \
 	%D%/sets.c \

@@ -8,7 +8,7 @@
 #include <sys/param.h>
 
 #include "messages/memory.h"
-#include "number.h"
+#include "messages/number.h"
 
 /*  The most that names, numbers and MessagePack add to a request, and to each of its changes. */
 #define REQUEST_BYTES 512u

@@ -27,6 +27,7 @@ libmessages_a_SOURCES = \
 	%D%/long_hash.c %D%/long_hash.h \
 	%D%/memory.c %D%/memory.h \
 	%D%/message.c %D%/message.h \
+	%D%/number.c %D%/number.h \
 	%D%/pack.c %D%/pack.h \
 	%D%/patch.c %D%/patch.h \
 	%D%/purge_cause.h \

@@ -1,4 +1,4 @@
-/*  sums.js - the option `sum`: a value plus its counter, by the rule of client/number.h. */
+/*  sums.js - the option `sum`: a value plus its counter, by the rule of messages/number.h. */
 // @ts-check
 
 /** @typedef {{ values: Uint8Array[], count?: number | bigint }} Part */

@@ -16,7 +16,6 @@ unit_tests += %D%/unit
 	%D%/test_node_health.c \
 	%D%/test_node_list.c \
 	%D%/test_node_order.c \
-	%D%/test_number.c \
 	%D%/test_outlier.c \
 	%D%/test_prior_read.c \
 	%D%/test_process.c \

@@ -1,4 +1,4 @@
-"""sums.py - the option `sum`: a value plus its counter, by the rule of client/number.h."""
+"""sums.py - the option `sum`: a value plus its counter, by the rule of messages/number.h."""
 from __future__ import annotations
 
 import re

@@ -1,7 +1,7 @@
 /*  newer_writes.c - see newer_writes.h. */
 #include "newer_writes.h"
 
-#include "client/number.h"
+#include "messages/number.h"
 #include "core/bytes_map.h"
 #include "core/hlc.h"
 #include "core/key/contents.h"

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "client/number.h"
+#include "messages/number.h"
 #include "client/dispatch/prior_read.h"
 #include "tools/cli/command.h"
 #include "tools/cli/decided.h"

@@ -5,10 +5,10 @@
  *  fraction. The sum is exact, and stops at the ends of 64 bits. The clients for Python and Node.js
  *  have the same rule.
  */
-#ifndef CARTWHEEL_CLIENT_NUMBER_H
-#define CARTWHEEL_CLIENT_NUMBER_H
+#ifndef CARTWHEEL_NUMBER_H
+#define CARTWHEEL_NUMBER_H
 
-#include "messages/bytes.h"
+#include "bytes.h"
 
 #define NUMBER_TEXT_BYTES 40u
 

@@ -1,7 +1,7 @@
 /*  test_number.c - a value plus its counter. */
 #include <criterion/criterion.h>
 
-#include "client/number.h"
+#include "messages/number.h"
 
 Test (number, adds_exactly_or_leaves_the_value)
 {
