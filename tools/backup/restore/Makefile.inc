@@ -5,6 +5,5 @@ libtools_a_SOURCES += \
 	%D%/moment_import.c %D%/moment_import.h \
 	%D%/moment_restore.c %D%/moment_restore.h \
 	%D%/moment_text.c %D%/moment_text.h \
-	%D%/newer_writes.c %D%/newer_writes.h \
 	%D%/rollback.c %D%/rollback.h \
 	%D%/state_spool.c %D%/state_spool.h

@@ -8,7 +8,7 @@
 #include <sys/param.h>
 
 #include "messages/memory.h"
-#include "newer_writes.h"
+#include "core/key/newer_writes.h"
 #include "tools/backup/shared/temp_file.h"
 #include "tools/cli/key.h"
 #include "tools/common/print.h"

@@ -1,8 +1,8 @@
 /*  test_newer_writes.c - what a restore leaves of a client's writes, in the words of history.h. */
 #include "core/key/contents.h"
-#include "tests/core/key/history.h"
+#include "core/key/newer_writes.h"
+#include "history.h"
 #include "tests/tools/cases.h"
-#include "tools/backup/restore/newer_writes.h"
 
 #define BEGAN_MS 300
 #define SURVEYED_MS 400

@@ -1,13 +1,13 @@
 /*  newer_writes.c - see newer_writes.h. */
 #include "newer_writes.h"
 
-#include "messages/number.h"
 #include "core/bytes_map.h"
 #include "core/hlc.h"
-#include "core/key/contents.h"
-#include "core/key/counter_mark.h"
-#include "core/key/key_expiry.h"
+#include "contents.h"
+#include "counter_mark.h"
+#include "key_expiry.h"
 #include "messages/memory.h"
+#include "messages/number.h"
 
 /*  A client's write leaves these kinds in a field. The others come with them, or from the nodes. */
 #define KINDS_WRITTEN (KIND_VALUE | KIND_DELETE | KIND_SHARE | KIND_MARK)

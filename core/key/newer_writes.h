@@ -1,4 +1,4 @@
-/*  newer_writes.h - finds the writes of a key that a restore has to leave alone; pure.
+/*  newer_writes.h - finds the writes of a key that a restore has to leave alone.
  *
  *  A restore reads each key twice: in a *survey* before it names its moment, and just before it
  *  writes. Versions show what a client has done in between, deletes too, without any clock. Only
@@ -11,7 +11,7 @@
 #ifndef CARTWHEEL_NEWER_WRITES_H
 #define CARTWHEEL_NEWER_WRITES_H
 
-#include "core/key/object.h"
+#include "object.h"
 
 /*  Times are ms since 1970, by the cluster's clock. */
 typedef struct {
