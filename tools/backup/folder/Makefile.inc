@@ -11,7 +11,6 @@ libtools_a_SOURCES += \
 	%D%/backup_writer.c %D%/backup_writer.h \
 	%D%/disk_reserve.c %D%/disk_reserve.h \
 	%D%/follow_export.c %D%/follow_export.h \
-	%D%/key_diff.c %D%/key_diff.h \
 	%D%/round_file.c %D%/round_file.h \
 	%D%/thinning.c %D%/thinning.h \
 	%D%/users_file.c %D%/users_file.h

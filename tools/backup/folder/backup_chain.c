@@ -4,7 +4,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "key_diff.h"
+#include "core/key/key_diff.h"
 #include "messages/memory.h"
 
 #define RECORD_BYTES 7u /* of its kind and sizes */

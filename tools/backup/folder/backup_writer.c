@@ -11,7 +11,7 @@
 #include "backup_chain.h"
 #include "core/hash.h"
 #include "core/key/contents.h"
-#include "key_diff.h"
+#include "core/key/key_diff.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
 #include "store/folder.h"

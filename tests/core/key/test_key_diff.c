@@ -4,7 +4,7 @@
 
 #include "core/key/key_expiry.h"
 #include "core/rng.h"
-#include "tools/backup/folder/key_diff.h"
+#include "core/key/key_diff.h"
 
 #define FIELDS 6u
 #define STATES 12u

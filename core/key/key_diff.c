@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "core/hash.h"
-#include "core/key/object_codec.h"
+#include "object_codec.h"
 #include "messages/memory.h"
 
 #define HASHED_MIN_BYTES 64u /* A shorter value is not worth its item in an outline. */

@@ -1,4 +1,4 @@
-/*  key_diff.h - the difference between two states of a key, as a backup stores it; pure.
+/*  key_diff.h - the difference between two states of a key, as a backup stores it.
  *
  *  The *parts* of a state are the versions of each field, those of the key's own value, and its
  *  expiry versions. A *diff* has the new context, and each part that changed. If the old state has
@@ -11,7 +11,7 @@
 #ifndef CARTWHEEL_KEY_DIFF_H
 #define CARTWHEEL_KEY_DIFF_H
 
-#include "core/key/object.h"
+#include "object.h"
 
 /*  An outline has the hashes of a state's parts and larger values, so that the writer of a diff
  *  need not keep that state. */
