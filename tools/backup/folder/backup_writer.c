@@ -11,6 +11,7 @@
 #include "backup_chain.h"
 #include "core/hash.h"
 #include "core/key/contents.h"
+#include "core/key/exported_state.h"
 #include "core/key/key_diff.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
@@ -181,13 +182,7 @@ int backup_writer_add_record (backup_writer_t *self, round_record_t record)
 
 int backup_writer_add (backup_writer_t *self, bytes_t key, const object_t *object)
 {
-    /* A restore needs no ballots, and no bytes of damaged records. The context is borrowed. */
-    object_t stored = {.context = object->context};
-    stored.siblings.items = memory_new (object->siblings.count, sizeof (sibling_t));
-    for (size_t i = 0; i < object->siblings.count; i++)
-        if (!sibling_is (&object->siblings.items[i], KIND_DAMAGE))
-            stored.siblings.items[stored.siblings.count++] =
-                object_lend (&object->siblings.items[i]);
+    object_t stored = exported_state_select (object);
     bytes_t state = object_live (object) > 0 ? object_encode (&stored) : bytes_view (NULL, 0);
     key_outline_t *outline = s_outline (self, state, &stored);
     const key_row_t *row = outline ? key_table_find (&self->outlines, key) : NULL;
