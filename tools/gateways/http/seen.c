@@ -112,15 +112,6 @@ bool seen_lacks_shares (const cw_call_t *write)
     return lacks;
 }
 
-/*  Whether the sibling is a later sum of a share that the client may have read. */
-static bool s_has_grown (const seen_t *self, const sibling_t *sibling)
-{
-    if (!sibling_is (sibling, KINDS_COUNTED) || object_covers (&self->given.context, sibling))
-        return false;
-    dot_t origin = version_share (sibling).origin;
-    return !origin.counter || context_covers_in (&self->given.context, sibling->field, origin);
-}
-
 static bool s_removes (const cw_change_t *change, bytes_t field)
 {
     return (change->op == CW_DELETE && !change->field.size) ||
@@ -139,7 +130,7 @@ bool seen_restore_shares (cw_client_t *client, cw_call_t *write, const cw_call_o
     bool grown = false;
     for (size_t i = 0; known && i < self.state.siblings.count; i++) {
         const sibling_t *sibling = &self.state.siblings.items[i];
-        if (!s_has_grown (&self, sibling))
+        if (!counter_share_has_grown (sibling, &self.given.context))
             continue;
         for (size_t k = 0; k < count && !grown; k++)
             grown = s_removes (&changes[k], sibling->field);
