@@ -38,3 +38,8 @@ bool decider_choose (const deciding_t *write, const object_t *base, dot_t *last)
                     reach >= floor ? reach : floor - 1};
     return last->actor != 0 && last->counter < 2 * COUNTER_MAX;
 }
+
+uint64_t decider_time_ms (dot_t dot)
+{
+    return dot.counter / 1000;
+}

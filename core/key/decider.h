@@ -21,4 +21,7 @@ typedef struct {
  *  there is no such dot, which only a forged state causes. */
 bool decider_choose (const deciding_t *write, const object_t *base, dot_t *last);
 
+/*  Returns when a decider has made this dot, in ms since 1970. */
+uint64_t decider_time_ms (dot_t dot);
+
 #endif

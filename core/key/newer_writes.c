@@ -5,6 +5,7 @@
 #include "core/hlc.h"
 #include "contents.h"
 #include "counter_mark.h"
+#include "decider.h"
 #include "key_expiry.h"
 #include "messages/memory.h"
 #include "messages/number.h"
@@ -30,11 +31,12 @@ static bool s_is_in (const bytes_map_t *fields, const sibling_t *version)
     return !sibling_is (version, KIND_EXPIRY) && bytes_map_has (fields, version->field);
 }
 
-/*  Returns true for the share by which a restore or an import has set a whole count (contents.h).
- *  It may have the backup's increments already. */
-static bool s_sets_count (const sibling_t *share)
+/*  Returns true if the version adds to a restored count. A share that sets a whole count does not,
+ *  because it may have the backup's increments already. */
+static bool s_adds (const sibling_t *version)
 {
-    return version_share (share).sets_count;
+    return sibling_is (version, KIND_FOLD) ||
+           (sibling_is (version, KIND_SHARE) && !version_share (version).sets_count);
 }
 
 /* ---- deletes ---- */
@@ -101,12 +103,12 @@ static bool s_is_recent (const newer_writes_t *self, const sibling_t *version)
 static bool s_is_recent_sum (const newer_writes_t *self, const object_t *wanted,
                              const sibling_t *version)
 {
-    if (!sibling_is (version, KIND_SHARE) || s_sets_count (version))
+    if (!sibling_is (version, KIND_SHARE) || !s_adds (version))
         return false;
     dot_t origin = version_share (version).origin;
     bool begun = counter_share_is_decided (version->dot) &&
-                 origin.counter / 1000 >= self->began_ms &&
-                 origin.counter / 1000 < self->surveyed_ms;
+                 decider_time_ms (origin) >= self->began_ms &&
+                 decider_time_ms (origin) < self->surveyed_ms;
     return (begun || s_is_recent (self, version)) &&
            !context_covers_in (&wanted->context, version->field, origin);
 }
@@ -144,8 +146,7 @@ static bool s_find_new (const newer_writes_t *self, bytes_map_t *fields)
             (sibling_is (version, KIND_MARK) && bytes_map_has (&marks, version->value)))
             continue;
         written = true;
-        bool adds = sibling_is (version, KIND_SHARE) && !s_sets_count (version);
-        if (!adds && !sibling_is (version, KIND_EXPIRY))
+        if (!s_adds (version) && !sibling_is (version, KIND_EXPIRY))
             bytes_map_add (fields, version->field, 0);
     }
     bytes_map_clear (&marks);
@@ -212,9 +213,7 @@ void newer_writes_exclude (const newer_writes_t *self, const object_t *filed, bo
             object_covers (&filed->context, version) ||
             key_expiry_visible_until (&ends, version) <= self->now_ms)
             continue;
-        bool adds = sibling_is (version, KIND_FOLD) ||
-                    (sibling_is (version, KIND_SHARE) && !s_sets_count (version));
-        bytes_map_add (adds ? &counted : &taken, version->field, 0);
+        bytes_map_add (s_adds (version) ? &counted : &taken, version->field, 0);
     }
     *result = s_begin (filed);
     for (size_t i = 0; i < filed->siblings.count && !deleted; i++) {
