@@ -8,7 +8,7 @@
 /*  The format makes `count` names, with a number in place of its #. Lists and streams stay. */
 typedef struct {
     const char *format;
-    redis_kind_t kind;
+    redis_type_t kind;
     unsigned count;
 } keys_t;
 
@@ -28,7 +28,7 @@ static void s_scan (key_census_t *census, const keys_t *keys, bool first)
                 continue;
             }
             key_census_count (census, &key);
-            if (key.kind >= REDIS_KIND_LIST)
+            if (key.kind >= REDIS_TYPE_LIST)
                 key_census_keep (census, &key, "its type");
         }
 }
@@ -56,45 +56,45 @@ static void s_expect (const keys_t *keys, const char *exclusions, uint64_t uncov
 Test (key_census, a_queue_stays_with_all_its_keys)
 {
     s_expect (
-        (keys_t[]){{"session:#", REDIS_KIND_STRING, 9}, {"bull:mail:#", REDIS_KIND_HASH, 9}, {0}},
+        (keys_t[]){{"session:#", REDIS_TYPE_STRING, 9}, {"bull:mail:#", REDIS_TYPE_HASH, 9}, {0}},
         "bull: ", 0);
     s_expect (
-        (keys_t[]){{"app:cart:#", REDIS_KIND_HASH, 9}, {"app:mail:wait", REDIS_KIND_LIST, 1}, {0}},
+        (keys_t[]){{"app:cart:#", REDIS_TYPE_HASH, 9}, {"app:mail:wait", REDIS_TYPE_LIST, 1}, {0}},
         "app:mail: ", 0);
-    s_expect ((keys_t[]){{"queues", REDIS_KIND_SET, 1}, {"deadline:#", REDIS_KIND_STRING, 2}, {0}},
+    s_expect ((keys_t[]){{"queues", REDIS_TYPE_SET, 1}, {"deadline:#", REDIS_TYPE_STRING, 2}, {0}},
               "queue: queues schedule retry dead$ processes stat: j| h| ", 0);
 }
 
 Test (key_census, an_exclusion_spares_the_keys_that_can_move)
 {
     s_expect (
-        (keys_t[]){{"app:cart:#", REDIS_KIND_HASH, 99}, {"app:feed:#", REDIS_KIND_LIST, 99}, {0}},
+        (keys_t[]){{"app:cart:#", REDIS_TYPE_HASH, 99}, {"app:feed:#", REDIS_TYPE_LIST, 99}, {0}},
         "app:feed: ", 0);
-    s_expect ((keys_t[]){{"user:#", REDIS_KIND_HASH, 9}, {"user:#:tasks", REDIS_KIND_LIST, 2}, {0}},
+    s_expect ((keys_t[]){{"user:#", REDIS_TYPE_HASH, 9}, {"user:#:tasks", REDIS_TYPE_LIST, 2}, {0}},
               "user:0:tasks user:1:tasks ", 0);
-    s_expect ((keys_t[]){{"user:#", REDIS_KIND_HASH, 9}, {"user:#:feed", REDIS_KIND_LIST, 40}, {0}},
+    s_expect ((keys_t[]){{"user:#", REDIS_TYPE_HASH, 9}, {"user:#:feed", REDIS_TYPE_LIST, 40}, {0}},
               NULL, 40 - KEY_CENSUS_GROUP_NAMES_COUNT);
 }
 
 Test (key_census, a_name_that_begins_others_is_excluded_alone)
 {
-    s_expect ((keys_t[]){{"log", REDIS_KIND_LIST, 1},
-                         {"login:#", REDIS_KIND_STRING, 9},
-                         {"login:all", REDIS_KIND_LIST, 1},
+    s_expect ((keys_t[]){{"log", REDIS_TYPE_LIST, 1},
+                         {"login:#", REDIS_TYPE_STRING, 9},
+                         {"login:all", REDIS_TYPE_LIST, 1},
                          {0}},
               "log$ login:all ", 0);
-    s_expect ((keys_t[]){{"jobs", REDIS_KIND_LIST, 1}, {"jobs:#", REDIS_KIND_HASH, 9}, {0}},
+    s_expect ((keys_t[]){{"jobs", REDIS_TYPE_LIST, 1}, {"jobs:#", REDIS_TYPE_HASH, 9}, {0}},
               "jobs ", 0);
 }
 
 Test (key_census, its_memory_is_bounded)
 {
     key_census_t census = {0};
-    s_scan (&census, (keys_t[]){{"session:#", REDIS_KIND_STRING, 100}, {0}}, true);
+    s_scan (&census, (keys_t[]){{"session:#", REDIS_TYPE_STRING, 100}, {0}}, true);
     for (unsigned i = 0; i < 26 * 26 * 26; i++) {
         char name[] = {(char) ('a' + i % 26), (char) ('a' + i / 26 % 26), (char) ('a' + i / 676),
                        0};
-        s_scan (&census, (keys_t[]){{name, REDIS_KIND_LIST, 1}, {0}}, true);
+        s_scan (&census, (keys_t[]){{name, REDIS_TYPE_LIST, 1}, {0}}, true);
     }
     cr_assert_leq (census.groups.count, KEY_CENSUS_GROUPS_COUNT);
     cr_assert_leq (census.proposals.count, 2 * KEY_CENSUS_NAMES_COUNT);

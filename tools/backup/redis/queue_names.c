@@ -47,7 +47,7 @@ static bool s_has_digit (bytes_t text)
 static bool s_holds_sidekiq_jobs (const redis_key_t *key)
 {
     static const char id[] = "\"jid\":";
-    if (key->kind != REDIS_KIND_ZSET || key->entries.count == 0)
+    if (key->kind != REDIS_TYPE_ZSET || key->entries.count == 0)
         return false;
     bytes_t member = key->entries.items[0].field;
     return memmem (member.data, member.size, id, strlen (id)) != NULL;
@@ -56,8 +56,8 @@ static bool s_holds_sidekiq_jobs (const redis_key_t *key)
 static queue_names_t s_judge_part (const redis_key_t *key, bytes_t before, bytes_t part)
 {
     bytes_t through = bytes_view (before.data, before.size + part.size);
-    bool is_set = key->kind == REDIS_KIND_SET;
-    bool is_list = key->kind == REDIS_KIND_LIST || key->kind == REDIS_KIND_STREAM;
+    bool is_set = key->kind == REDIS_TYPE_SET;
+    bool is_list = key->kind == REDIS_TYPE_LIST || key->kind == REDIS_TYPE_STREAM;
     if (before.size == 0 && s_is_among (part, s_libraries))
         return (queue_names_t){through, s_stem_alone, true};
     if (is_set && bytes_begin (part, bytes_text ("_kombu.binding.")))

@@ -15,7 +15,7 @@
 #define FAR_MS ((uint64_t) REDIS_KEY_MAX_TTL_MS / 10 * 9)
 #define HASHED 0xffu /* the first byte of a label that has no name */
 
-const char *const redis_kind_names[] = {"string", "hash", "set", "zset", "list", "stream", "other"};
+const char *const redis_type_names[] = {"string", "hash", "set", "zset", "list", "stream", "other"};
 
 /* ---- pages ---- */
 

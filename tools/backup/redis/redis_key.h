@@ -15,17 +15,17 @@
 /*  A later expiry is shortened to this. The minute allows for the clocks of the nodes. */
 #define REDIS_KEY_MAX_TTL_MS ((LIMIT_TTL_S - 60) * INT64_C (1000))
 
-/*  The types of Redis. Those before REDIS_KIND_LIST move. */
+/*  The types of Redis. Those before REDIS_TYPE_LIST move. */
 typedef enum {
-    REDIS_KIND_STRING,
-    REDIS_KIND_HASH,
-    REDIS_KIND_SET,
-    REDIS_KIND_ZSET,
-    REDIS_KIND_LIST,
-    REDIS_KIND_STREAM,
-    REDIS_KIND_OTHER
-} redis_kind_t;
-extern const char *const redis_kind_names[];
+    REDIS_TYPE_STRING,
+    REDIS_TYPE_HASH,
+    REDIS_TYPE_SET,
+    REDIS_TYPE_ZSET,
+    REDIS_TYPE_LIST,
+    REDIS_TYPE_STREAM,
+    REDIS_TYPE_OTHER
+} redis_type_t;
+extern const char *const redis_type_names[];
 
 /*  A key has `entries` or a `refusal`. With neither, it does not exist. It owns what it has. */
 typedef struct {
@@ -39,7 +39,7 @@ typedef struct {
     bool due;      /* It is to be written; without entries, it is to be deleted. */
     bool evicted;  /* The refusal is for its eviction from Redis, so it is counted but not named. */
     bool known;    /* The cluster has the key, or its tombstone. */
-    redis_kind_t kind;                    /* if it is from Redis */
+    redis_type_t kind;                    /* if it is from Redis */
     uint64_t bytes;                       /* that it takes in Redis, roughly; 0: unknown */
     uint64_t parts;                       /* the number of its fields or members in Redis */
     uint64_t state_digest;                /* of its versions, if it is from the cluster */

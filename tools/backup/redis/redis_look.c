@@ -139,9 +139,9 @@ static void s_add_row (table_t *table, char *prefix, char *database, const key_g
 {
     buffer_t kinds;
     buffer_init (&kinds, SIZE_MAX);
-    for (unsigned kind = 0; kind <= REDIS_KIND_OTHER; kind++)
+    for (unsigned kind = 0; kind <= REDIS_TYPE_OTHER; kind++)
         if (group->kinds & (1u << kind))
-            buffer_print (&kinds, "%s%s", kinds.size > 0 ? ", " : "", redis_kind_names[kind]);
+            buffer_print (&kinds, "%s%s", kinds.size > 0 ? ", " : "", redis_type_names[kind]);
     table_add (table, prefix);
     table_add (table, database);
     table_add (table, print_format ("%" PRIu64, group->keys));

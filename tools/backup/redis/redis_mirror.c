@@ -61,8 +61,8 @@ static char *s_explain (const redis_key_t *ours, const redis_key_t *theirs)
         return memory_string (REDIS_TARGET_CHANGED);
     if (theirs->unserved)
         return print_format ("Redis has a %s of that name; delete one of the two",
-                             theirs->kind == REDIS_KIND_OTHER ? "key of another type"
-                                                              : redis_kind_names[theirs->kind]);
+                             theirs->kind == REDIS_TYPE_OTHER ? "key of another type"
+                                                              : redis_type_names[theirs->kind]);
     return print_format ("%s; %s", theirs->refusal,
                          ours->entries.count > 0
                              ? "Redis has its only whole copy, which is left as it is"

@@ -18,7 +18,7 @@
 #define PIECE_COUNT 16u          /* ... and so is one of unknown size with more parts. */
 #define PART_BYTES 1024u /* A field or member takes less than this in Redis, without its value. */
 
-/*  By redis_kind_t. */
+/*  By redis_type_t. */
 static const struct redis_source_type {
     const char *measure, *read, *scan;
     const char *part; /* what it consists of; NULL for a string */
@@ -92,9 +92,9 @@ static void s_take_type (redis_source_t *self, redis_key_t *key)
     if (!reply || !strcmp (reply->str, "none"))
         return;
     for (key->kind = 0;
-         key->kind < REDIS_KIND_OTHER && strcmp (reply->str, redis_kind_names[key->kind]) != 0;)
+         key->kind < REDIS_TYPE_OTHER && strcmp (reply->str, redis_type_names[key->kind]) != 0;)
         key->kind++;
-    key->unserved = key->kind >= REDIS_KIND_LIST;
+    key->unserved = key->kind >= REDIS_TYPE_LIST;
     key->type = key->unserved ? NULL : &s_types[key->kind];
     if (!key->type) {
         char *name = print_text (redis_link_bytes (reply), false);
@@ -219,7 +219,7 @@ static void s_read_pieces (redis_source_t *self, redis_key_t *key)
 
 static bool s_needs_usage (const redis_source_t *self, const redis_key_t *key)
 {
-    return key->kind != REDIS_KIND_STRING &&
+    return key->kind != REDIS_TYPE_STRING &&
            (key->type || (key->refusal && self->options->only_looks));
 }
 

@@ -17,7 +17,7 @@ typedef struct {
     uint64_t keys, bytes;
     uint64_t lasting_bytes; /* the part of `bytes` that never expires */
     /* The fields below are for key_census.h. */
-    unsigned kinds;   /* a bit for each redis_kind_t */
+    unsigned kinds;   /* a bit for each redis_type_t */
     uint64_t staying; /* the number of keys that must stay */
     uint64_t named;   /* the number of `staying` keys that have a proposal */
     bytes_t shared;   /* what the names of the `staying` keys begin with; owned */
