@@ -6,6 +6,7 @@ Their scripts run in a small tree without git. Its `make` and its unit tests onl
 arguments. The tests of its clients are real. ESLint needs npm and its registry.
 """
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -169,6 +170,16 @@ class Checkers(harness.Case):
         for text, found in ("`put_begin` in put.c", True), ("`put_begin` in get.c", False), ("`s_moved` in put.c", False), ("`begin` in put.c", False):
             self.write("page.md", "[%s](core/put.c)\n" % text)
             self.assertEqual(self.said(0, "-c", "python3 '%s/tests/tidy/links.py' page.md" % SOURCE) == "", found, text)
+
+    def test_tools_know_no_kind_of_version(self):
+        shutil.copy(os.path.join(SOURCE, "tests/tidy/run"), os.path.join(self.folder, "tests/tidy"))
+        refused = {"tools/backup/kind.c": "KIND_SHARE", "tools/gateways/http/kinds.h": "(KINDS_LIVE)",
+                   "tools/number.c": "sibling_is (version, 16)", "tools/decoded.c": "version_share (version).origin"}
+        allowed = {"core/key/kind.c": "KIND_SHARE", "tools/flow.c": "FLOW_KINDS_COUNT, sibling_is_latest (version)"}
+        for name, text in {**refused, **allowed, "messages/limits.h": ""}.items():
+            self.write(name, text + "\n")
+        found = re.search(r"FAIL: no file of tools/ knows a kind.*\n((?:  .*\n)+)", self.said(1, "tests/tidy/run"))
+        self.assertCountEqual(re.findall(r"(?m)^  (\S+):1:", found[1]), refused)
 
     def test_clang_tidy_reads_all_since_the_last_release(self):
         def commit(files):
