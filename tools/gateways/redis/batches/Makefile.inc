@@ -2,6 +2,9 @@
 
 libtools_a_SOURCES += \
 	%D%/batch.c %D%/batch.h \
+	%D%/batch_read.c %D%/batch_read.h \
+	%D%/batch_request.c %D%/batch_request.h \
+	%D%/batch_write.c %D%/batch_write.h \
 	%D%/batcher.c %D%/batcher.h \
 	%D%/concurrency_limit.c %D%/concurrency_limit.h \
 	%D%/doubtful_read.c %D%/doubtful_read.h \

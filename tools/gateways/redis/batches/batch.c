@@ -1,6 +1,7 @@
 /*  batch.c - see batch.h. */
 #include "batch.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -208,5 +209,18 @@ void batch_fail (batch_t *self, outcome_t outcome, const char *why)
             job_fail (job, outcome, why);
         job_forget_run (job);
     }
+    batch_end (self);
+}
+
+void batch_repeat (batch_t *self)
+{
+    batch_put_back (self);
+    batch_end (self);
+}
+
+void batch_halve (batch_t *self)
+{
+    self->queue->max_command_groups = batch_put_back (self) / 2;
+    assert (self->queue->max_command_groups > 0);
     batch_end (self);
 }

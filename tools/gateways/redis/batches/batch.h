@@ -1,5 +1,5 @@
 /*  batch.h - the jobs that share one read and one write of a key, and what becomes of them.
- *  batcher.c sends the requests.
+ *  batch_request.h has its states.
  *
  *  The jobs of one root that follow each other are a *command group*: one command, or what one
  *  MULTI does to the key. No batch splits such a group.
@@ -64,5 +64,9 @@ void batch_clear_read (batch_t *self);
 void batch_end (batch_t *self);
 /*  Fails the taken jobs, or the next ones if none was taken, and ends the batch. */
 void batch_fail (batch_t *self, outcome_t outcome, const char *why);
+/*  Ends the batch, and lets the jobs run again in the key's next batch. */
+void batch_repeat (batch_t *self);
+/*  Repeats the batch with half of its command groups, until only the one at fault fails. */
+void batch_halve (batch_t *self);
 
 #endif

@@ -1,0 +1,310 @@
+/*  batch_write.c - see batch_write.h. */
+#include "batch_write.h"
+
+#include <assert.h>
+
+#include "batch_request.h"
+#include "fast_path.h"
+#include "key_turn.h"
+#include "lanes.h"
+#include "last_write.h"
+#include "ordering.h"
+#include "readers_first.h"
+#include "tools/common/redis_layout.h"
+
+#define REPEATS_COUNT 8u /* max repeats of a batch after FAILURE_KEY_CHANGED */
+
+/* ---- the outcome of a write ---- */
+
+/*  Returns the cluster's time minus that of this machine's clock, as of the decided read. */
+static uint64_t s_clock_offset_ms (const batch_t *self)
+{
+    return self->read.now - self->read_ms;
+}
+
+/*  A *defeat* is a failed compare-and-swap: another writer came between the read and the write.
+ *  Until the time-out, the jobs run again in a new batch, which reads anew. See FAILURE_KEY_CHANGED
+ *  for other writes. */
+static void s_on_defeat (batch_t *self)
+{
+    job_queue_t *queue = self->queue;
+    service_t *service = queue->batcher->service;
+    service->figures.conflicts++;
+    key_turn_note_collision (queue, s_clock_offset_ms (self));
+    /* The wait for a turn does not count against the time-out. */
+    if (key_turn_note_defeat (queue) || queue->defeated_ms == 0)
+        queue->defeated_ms = self->began_ms;
+    queue->defeated_ms = lanes_after_pause_ms (queue->batcher, queue->defeated_ms);
+    if (clock_now_ms () >= queue->defeated_ms + (uint64_t) service->options->timeout_ms) {
+        ordering_fail_majority (self, OUTCOME_AGAIN, false,
+                                "other writers kept changing the key until the time-out");
+        return;
+    }
+    batch_repeat (self);
+}
+
+/*  The write was not enough, or may not have been. Its jobs get a batch that reads first. */
+static void s_repeat_with_read (batch_t *self)
+{
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
+        job_require_read (job);
+    batch_repeat (self);
+}
+
+/*  Like s_repeat_with_read, for a write that is stored or may be. */
+static void s_repeat_after_store (batch_t *self)
+{
+    batch_note_maybe_stored (self);
+    s_repeat_with_read (self);
+}
+
+/*  Handles the get that tells whether a write without a read has replaced all that the key had. */
+static void s_on_check_reply (order_t *order)
+{
+    assert (((batch_t *) order)->fast_path != FAST_PATH_NONE);
+    bool replaced_all = order->decoded && order->decoded->reply.got.covered;
+    data_conclude (order->decoded, NULL, NULL);
+    if (replaced_all)
+        batch_end ((batch_t *) order);
+    else
+        s_repeat_after_store ((batch_t *) order);
+}
+
+static void s_on_write_reply (order_t *order);
+
+static bool s_has_increment (const batch_t *self)
+{
+    for (size_t i = 0; i < self->copy.count; i++)
+        if (self->copy.items[i].added)
+            return true;
+    return false;
+}
+
+/*  Returns true if a write of unknown outcome can be sent again with a downgraded quorum. A
+ *  decided one cannot: without its condition, it could undo the writes that have come since. */
+static bool s_may_resend (const batch_t *self)
+{
+    return !batch_request_is_decided_write (self) && self->request.strict &&
+           !s_has_increment (self) && ordering_may_downgrade (self) &&
+           !batch_request_is_late (self) && !batch_request_is_abandoned (self);
+}
+
+/*  Downgrades a write of unknown outcome, and resends it. Its jobs keep their replies, because a
+ *  new read may show their own write. Both writes have one put_id, so deletes remove both. */
+static void s_resend (batch_t *self)
+{
+    request_t *write = &self->request;
+    batch_note_maybe_stored (self);
+    ordering_note_outage (self->queue, METHOD_MAJORITY);
+    /* batch_request_send gives the write the downgraded quorum. */
+    write->has &= ~(CODEC_BIT (request, w) | CODEC_BIT (request, strict));
+    write->strict = false;
+    write->w = 0;
+    GIVE (request, write, again, true);
+    ordering_downgrade (self, self->order.why);
+    batch_request_send (self, self->order.call.op, s_on_write_reply);
+}
+
+/*  Returns true if a write of unknown outcome has a client that has left, and the jobs of the
+ *  other clients may run again. They may if each of their writes is a SET without a condition, as
+ *  it replaces what it has stored. No read may precede it, because that could see the write. */
+static bool s_others_may_rerun (const batch_t *self)
+{
+    bool has_read = false;
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
+        if (job->changed && !lanes_is_abandoned (job) &&
+            (has_read || action_class (&job->action) != ACTION_SET))
+            return false;
+        has_read |= !job->changed;
+    }
+    return !batch_request_is_decided_write (self) && batch_request_is_abandoned (self);
+}
+
+/*  Why a write was not stored, or may not have been. */
+typedef enum {
+    FAILURE_CAS_CONFLICT,   /* Another writer came between the read and the decided write. */
+    FAILURE_OF_ONE_COMMAND, /* One of several commands is too large, or is forbidden. */
+    FAILURE_KEY_CHANGED,    /* Other writers have removed or filled the key since the read. */
+    FAILURE_COUNTER_LIMIT,  /* One node's share of a counter may be at its limit. */
+    FAILURE_KEY_FULL,       /* The key is still full after all repeats. */
+    FAILURE_DISAGREEMENT,   /* The write still misses the key that its read finds. */
+    FAILURE_STALL,          /* The nodes are slow or silent, and the jobs are patient. */
+    FAILURE_ABANDONED,      /* A stall with an unknown outcome, and a client has left. */
+    FAILURE_IN_DOUBT,       /* The outcome is unknown, and a resend does no harm. */
+    FAILURE_NO_MAJORITY,    /* ordering.h says which jobs are downgraded. */
+    FAILURE_FINAL,
+} write_failure_t;
+
+/*  Returns true if the nodes have judged the write itself. It has not stalled then. */
+static bool s_is_rejected (const batch_t *self, cw_status_t status)
+{
+    return job_outcome (status, true) == OUTCOME_REFUSED || status == CW_NOT_FOUND ||
+           (status == CW_CHANGED && batch_request_is_decided_write (self));
+}
+
+/*  The first reason that applies counts. `stalled` is the result of batch_request_note_stall. */
+static write_failure_t s_classify_failure (const batch_t *self, cw_status_t status, bool stalled)
+{
+    outcome_t outcome = job_outcome (status, true);
+    bool decided = batch_request_is_decided_write (self);
+    bool may_repeat = self->queue->repeats < REPEATS_COUNT;
+    if (decided && (status == CW_CHANGED || status == CW_NOT_FOUND))
+        return FAILURE_CAS_CONFLICT;
+    if (outcome == OUTCOME_REFUSED && batch_has_several_command_groups (self))
+        return FAILURE_OF_ONE_COMMAND;
+    if (status == CW_NOT_FOUND)
+        return may_repeat ? FAILURE_KEY_CHANGED : FAILURE_DISAGREEMENT;
+    /* On a full key, a downgrade costs less than repeats of a decided batch. */
+    if (status == CW_TOO_MANY_SIBLINGS && !(decided && ordering_may_downgrade (self)))
+        return may_repeat ? FAILURE_KEY_CHANGED : FAILURE_KEY_FULL;
+    if (status == CW_TOO_LARGE && !self->queue->folds_counter && s_has_increment (self))
+        return FAILURE_COUNTER_LIMIT;
+    if (outcome == OUTCOME_AGAIN && stalled)
+        return FAILURE_STALL;
+    if (outcome == OUTCOME_UNKNOWN && stalled && s_others_may_rerun (self))
+        return FAILURE_ABANDONED;
+    if (!batch_request_downgrade_may_help (self))
+        return FAILURE_FINAL;
+    if (outcome == OUTCOME_UNKNOWN && s_may_resend (self))
+        return FAILURE_IN_DOUBT;
+    /* An undecided write that is refused for a limit would be refused again. */
+    return decided || outcome == OUTCOME_AGAIN ? FAILURE_NO_MAJORITY : FAILURE_FINAL;
+}
+
+/*  Handles a write that has failed, or whose outcome is unknown. */
+static void s_on_write_failure (batch_t *self, cw_status_t status)
+{
+    outcome_t outcome = job_outcome (status, true);
+    assert (status != CW_OK);
+    /* A stall can make a write abandoned, so it is noted before the classification. */
+    bool stalled = !s_is_rejected (self, status) && batch_request_note_stall (self);
+    switch (s_classify_failure (self, status, stalled)) {
+    case FAILURE_CAS_CONFLICT: s_on_defeat (self); break;
+    case FAILURE_OF_ONE_COMMAND: batch_halve (self); break;
+    case FAILURE_KEY_CHANGED:
+        self->queue->repeats++;
+        batch_repeat (self);
+        break;
+    case FAILURE_COUNTER_LIMIT:
+        self->queue->folds_counter = true; /* The next write moves the counter into the value. */
+        batch_repeat (self);
+        break;
+    case FAILURE_KEY_FULL:
+        batch_fail (self, outcome,
+                    "the key is full: its values have 4 times limits/value, or other writers have "
+                    "reached limits/siblings");
+        break;
+    case FAILURE_DISAGREEMENT:
+        batch_fail (self, outcome, "the owners of this key do not agree yet");
+        break;
+    case FAILURE_STALL: batch_request_on_stall (self); break;
+    case FAILURE_ABANDONED: s_repeat_after_store (self); break;
+    case FAILURE_IN_DOUBT: s_resend (self); break;
+    case FAILURE_NO_MAJORITY: batch_request_fail_majority (self); break;
+    case FAILURE_FINAL: batch_fail (self, outcome, self->order.why); break;
+    }
+}
+
+/*  Handles the outcome of a write, also if no reply has come. */
+static void s_on_write_reply (order_t *order)
+{
+    batch_t *self = (batch_t *) order;
+    job_queue_t *queue = self->queue;
+    service_t *service = queue->batcher->service;
+    cw_status_t status = order->call.status;
+    bool decided = batch_request_is_decided_write (self);
+    assert (order->call.op != CW_GET && !TAILQ_EMPTY (&self->taken));
+    service->figures.resent += !decided && order->job.in_doubt;
+    if (status == CW_OK) {
+        last_write_remember (self, &order->decoded->reply.written);
+        readers_first_note_write (self);
+    }
+    if (status == CW_OK && decided && !order->decoded->reply.written.uncontested)
+        key_turn_note_collision (queue, s_clock_offset_ms (self));
+    bool missed = fast_path_has_missed (queue, self->fast_path, order);
+    data_conclude (order->decoded, NULL, NULL);
+    if (missed && status == CW_OK) {
+        batch_clear_request (self);
+        self->request = fast_path_make_check (queue);
+        batch_request_send (self, CW_GET, s_on_check_reply);
+    } else if (missed && order->job.in_doubt)
+        s_repeat_after_store (self);
+    else if (missed)
+        s_repeat_with_read (self);
+    else if (status == CW_OK)
+        batch_end (self);
+    else if (status == CW_OVERLOADED && !self->request.again)
+        batch_request_on_overload (self);
+    else
+        s_on_write_failure (self, status);
+}
+
+/* ---- the write ---- */
+
+/*  Returns true if undecided writes since the read may stay beside a decided write. The commands
+ *  arrived before the read, so those writes are concurrent with them. Only a WATCH must notice. */
+static bool s_ignores_undecided_writes (const batch_t *self)
+{
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
+        if (job->root->command.isolation == ISOLATION_WATCHED)
+            return false;
+    return true;
+}
+
+/*  Frees the reply to the read, of which the write needs only the tag and the context. Afterwards
+ *  only the numbers in `read` are valid. */
+static void s_shrink_frame (batch_t *self)
+{
+    bytes_t *tag = &self->request.if_unchanged, *context = &self->request.context;
+    buffer_t kept;
+    buffer_init (&kept, tag->size + context->size);
+    buffer_append (&kept, tag->data, tag->size);
+    buffer_append (&kept, context->data, context->size);
+    bytes_clear (&self->frame);
+    self->frame = buffer_take (&kept);
+    *context = bytes_view (self->frame.data + tag->size, context->size);
+    *tag = bytes_view (self->frame.data, tag->size);
+}
+
+void batch_write_begin (batch_t *self)
+{
+    batcher_t *batcher = self->queue->batcher;
+    if (batch_request_is_abandoned (self)) { /* The next batch drops that job, even in this pass. */
+        for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
+            lanes_check_client_again (job);
+        batch_put_back (self);
+    }
+    const job_t *writer = TAILQ_FIRST (&self->taken);
+    while (writer && !writer->changed)
+        writer = TAILQ_NEXT (writer, waiting);
+    batch_clear_request (self);
+    if (writer) /* A very long key is stored under a hash, and a field keeps its end. */
+        self->copy.tail = redis_layout_tail (writer->database, *action_key (&writer->action, 0));
+    int max_wait_ms = (int) lanes_max_wait_ms (self->queue);
+    if (!writer || !key_copy_write (&self->copy, max_wait_ms, &self->request)) {
+        batch_end (self);
+        return;
+    }
+    bool conditional = batch_request_is_decided_write (self);
+    if (!conditional)
+        ordering_disclaim (self);
+    /* With the field `merge`, a decided write replaces this context, and keeps other values. */
+    const bytes_t *replaced =
+        s_ignores_undecided_writes (self) ? &self->read.context : self->copy.covered;
+    if (conditional && replaced) {
+        GIVE (request, &self->request, merge, true);
+        GIVE (request, &self->request, context, bytes_lend (*replaced));
+    }
+    if (self->frame.size >= BYTES_SHARED_MIN && (conditional || self->request.context.size > 0))
+        s_shrink_frame (self);
+    batch_finish_jobs (self, writer->root); /* Earlier replies do not depend on the write. */
+    /* Each write gets a new put_id, whose second half is a counter. */
+    bytes_write_number (batcher->put_id + 8, bytes_read_number (batcher->put_id + 8, 8) + 1, 8);
+    memcpy (self->put_id, batcher->put_id, sizeof self->put_id);
+    GIVE (request, &self->request, put_id, bytes_view (self->put_id, sizeof self->put_id));
+    if (self->fast_path == FAST_PATH_REPLACE)
+        GIVE (request, &self->request, replace, true);
+    batcher->service->figures.writes++;
+    batch_request_send (self, self->request.changes.count > 0 || conditional ? CW_WRITE : CW_EXPIRE,
+                        s_on_write_reply);
+}
