@@ -12,7 +12,6 @@ libtools_a_SOURCES += \
 	%D%/job_queue.c %D%/job_queue.h \
 	%D%/key_turn.c %D%/key_turn.h \
 	%D%/lanes.c %D%/lanes.h \
-	%D%/last_write.c %D%/last_write.h \
 	%D%/lazy_renewal.c %D%/lazy_renewal.h \
 	%D%/ordering.c %D%/ordering.h \
 	%D%/readers_first.c %D%/readers_first.h

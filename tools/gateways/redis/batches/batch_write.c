@@ -2,12 +2,12 @@
 #include "batch_write.h"
 
 #include <assert.h>
+#include <sys/param.h>
 
 #include "batch_request.h"
 #include "fast_path.h"
 #include "key_turn.h"
 #include "lanes.h"
-#include "last_write.h"
 #include "ordering.h"
 #include "readers_first.h"
 #include "tools/common/redis_layout.h"
@@ -205,6 +205,43 @@ static void s_on_write_failure (batch_t *self, cw_status_t status)
     }
 }
 
+/*  Returns the `wait_for` that lets a later get see this write. A floor cannot reveal a missing
+ *  delete or renewal, so after those the get must wait for all owners. */
+static const char *s_wait_for (const request_t *write)
+{
+    for (size_t i = 0; i < write->changes.count; i++)
+        if (!bytes_equal (write->changes.items[i].op, bytes_text ("delete")))
+            return "increments";
+    return "owners";
+}
+
+/*  Keeps what later batches need of a stored write, so that they see it. The key stays in the table
+ *  while that write is among the last ones of a connection. */
+static void s_remember (batch_t *self, const write_reply_t *written)
+{
+    job_queue_t *queue = self->queue;
+    const service_t *service = queue->batcher->service;
+    uint32_t r = ordering_r (service, self->method);
+    bool fits = queue->batcher->floor_bytes < LIMIT_REDIS_FLOORS_BYTES;
+    queue->wait_for = r + written->acks <= service->cluster.n ? s_wait_for (&self->request) : NULL;
+    queue->last_write_merged = self->method == METHOD_MERGING;
+    if (written->context.size > 0)
+        fast_path_keep_floor (queue, written->context, self->read.narrow);
+    else if (self->copy.expiry_ms == KEY_COPY_NEVER)
+        queue->floor_until_ms = 0;
+    else /* The reply to an `expire` has no context, so the floor lacks the new expiry time. */
+        queue->floor_until_ms = self->began_ms + LIMIT_PURGE_WAIT_MS +
+                                (uint64_t) MAX (self->copy.expiry_ms - self->copy.now_ms, 0);
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
+        if (job->changed)
+            job_queue_use (
+                &job->caller->floors[job->caller->floors_count++ % LIMIT_REDIS_FLOORS_COUNT],
+                fits ? queue : NULL);
+    job_t *first = TAILQ_FIRST (&self->taken);
+    if (first->on_key.reserves_key)
+        job_keep_tag (first, written->tag);
+}
+
 /*  Handles the outcome of a write, also if no reply has come. */
 static void s_on_write_reply (order_t *order)
 {
@@ -216,7 +253,7 @@ static void s_on_write_reply (order_t *order)
     assert (order->call.op != CW_GET && !TAILQ_EMPTY (&self->taken));
     service->figures.resent += !decided && order->job.in_doubt;
     if (status == CW_OK) {
-        last_write_remember (self, &order->decoded->reply.written);
+        s_remember (self, &order->decoded->reply.written);
         readers_first_note_write (self);
     }
     if (status == CW_OK && decided && !order->decoded->reply.written.uncontested)
