@@ -2,7 +2,6 @@
 
 libtools_a_SOURCES += \
 	%D%/backup_chain.c %D%/backup_chain.h \
-	%D%/backup_clock.c %D%/backup_clock.h \
 	%D%/backup_folder.c %D%/backup_folder.h \
 	%D%/backup_history.c %D%/backup_history.h \
 	%D%/backup_salvage.c %D%/backup_salvage.h \

@@ -9,11 +9,11 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-#include "backup_clock.h"
 #include "backup_history.h"
 #include "backup_upkeep.h"
 #include "backup_users.h"
 #include "tools/backup/feed/follower.h"
+#include "tools/backup/shared/cluster_time.h"
 #include "tools/backup/shared/prefix_list.h"
 #include "messages/memory.h"
 #include "tools/cli/interrupt.h"
@@ -26,8 +26,16 @@
 #define LATE_MS 10000u  /* A round that is overdue by this much follows a gap. */
 #define BEHIND_MS 1000u /* Two readings of the cluster's time may differ by this much. */
 #define TELL_MS 60000u  /* between two lines about a backup that stays incomplete */
+#define TOLERANCE_MS 250u
 #define METRIC "cartwheel_backup_complete_seconds"
 #define DAMAGE_METRIC "cartwheel_backup_damage_seconds"
+
+/*  The clock that dates the rounds. It shows the cluster's time, in ms since 1970. A reading of it
+ *  is less exact than a clock that is set well, so this machine's is used while the two agree. */
+typedef struct {
+    cluster_time_t time;
+    bool skew_logged; /* The log has said that this machine's clock is wrong. */
+} backup_clock_t;
 
 typedef struct {
     const options_t *options;
@@ -45,6 +53,50 @@ typedef struct {
     backup_upkeep_t upkeep;
     bool failed; /* The folder could not be read again. */
 } follow_export_t;
+
+static uint64_t s_clock_ms (const backup_clock_t *self, bool latest)
+{
+    uint64_t here_ms = timestamp_now_ms (), min_ms = cluster_time_ms (&self->time);
+    uint64_t max_ms = min_ms + self->time.lead_ms + self->time.took_ms;
+    if (here_ms + TOLERANCE_MS >= min_ms && here_ms <= max_ms + TOLERANCE_MS)
+        return here_ms;
+    return latest ? max_ms : min_ms;
+}
+
+/*  These return the present time. The first is never too late, and the second never too early. */
+static uint64_t s_clock_min_ms (const backup_clock_t *self)
+{
+    return s_clock_ms (self, false);
+}
+
+static uint64_t s_clock_max_ms (const backup_clock_t *self)
+{
+    return s_clock_ms (self, true);
+}
+
+/*  Reads the cluster's time again, and warns if this machine's is far from it. Returns false if no
+ *  node has answered; the last reading then stays. */
+static bool s_set_clock (backup_clock_t *self, cw_client_t *client)
+{
+    cluster_time_t time;
+    bool doubtful;
+    if (!cluster_time_read (&time, client, &doubtful))
+        return false;
+    if (!doubtful || self->time.ahead_ms == 0)
+        self->time = time;
+    int64_t skew_ms = (int64_t) (timestamp_now_ms () - s_clock_min_ms (self));
+    bool skewed = llabs (skew_ms) > BACKUP_FOLDER_SKEW_MS;
+    if (skewed && !self->skew_logged) {
+        char *skew = print_duration ((uint64_t) llabs (skew_ms) / 1000);
+        command_say (
+            "warning: this machine's clock is %s %s the cluster's, which dates the backup; "
+            "set the clocks (NTP)",
+            skew, skew_ms > 0 ? "ahead of" : "behind");
+        free (skew);
+    }
+    self->skew_logged = skewed;
+    return true;
+}
 
 const char *follow_export_check (const options_t *options)
 {
@@ -127,7 +179,7 @@ command_exit_t follow_export_thin (const options_t *options)
 /*  Thinning uses the earlier of two clocks, so that one fast clock cannot delete the history. */
 static uint64_t s_earlier_clock_ms (const follow_export_t *self)
 {
-    return MIN (timestamp_now_ms (), backup_clock_min_ms (&self->clock));
+    return MIN (timestamp_now_ms (), s_clock_min_ms (&self->clock));
 }
 
 /*  Returns an upper bound for the size of a full copy. */
@@ -179,7 +231,7 @@ static bool s_write_metrics (follow_export_t *self)
 static bool s_ask_time (follow_export_t *self)
 {
     cw_client_t *client = self->follower.members.client;
-    bool known = backup_clock_set (&self->clock, client);
+    bool known = s_set_clock (&self->clock, client);
     if (!known)
         command_say ("the cluster's time cannot be read: %s", cw_error (client));
     return known;
@@ -189,9 +241,9 @@ static bool s_ask_time (follow_export_t *self)
 static void s_ask_cluster (follow_export_t *self)
 {
     cw_client_t *client = member_poll_client (&self->follower.members);
-    if (client && backup_clock_set (&self->clock, client) && self->options->certificate)
+    if (client && s_set_clock (&self->clock, client) && self->options->certificate)
         backup_users_save (&self->users, client, &self->writer.pin, self->writer.cluster_id,
-                           backup_clock_min_ms (&self->clock));
+                           s_clock_min_ms (&self->clock));
 }
 
 /*  Updates the metric's time. It is 0 while the clock is behind the folder's dates, so that the
@@ -199,7 +251,7 @@ static void s_ask_cluster (follow_export_t *self)
 static void s_note_time (follow_export_t *self)
 {
     const backup_rounds_t *round = &self->writer.rounds;
-    bool behind = backup_clock_max_ms (&self->clock) + BEHIND_MS < round->ended;
+    bool behind = s_clock_max_ms (&self->clock) + BEHIND_MS < round->ended;
     if (behind && !self->behind)
         command_say ("warning: the backup's last file is dated in the future, so new rounds can be "
                      "restored only with --at end; set the clock, or choose a new folder");
@@ -242,13 +294,13 @@ static bool s_round (follow_export_t *self)
     follower_t *follower = &self->follower;
     backup_writer_t *writer = &self->writer;
     uint64_t pause_ms = follower->began_us > 0 ? 2 * (uint64_t) follower->every_ms + LATE_MS : 0;
-    if (backup_writer_begin_round (writer, backup_clock_min_ms (&self->clock)) != 0 ||
+    if (backup_writer_begin_round (writer, s_clock_min_ms (&self->clock)) != 0 ||
         !follower_poll (follower) || !follower_read (follower))
         return false;
     s_ask_cluster (self);
     writer->rounds.damaged = follower->tracker.damaged;
     if (backup_writer_end_round (writer, tracker_is_whole (&follower->tracker), pause_ms,
-                                 backup_clock_max_ms (&self->clock)) != 0)
+                                 s_clock_max_ms (&self->clock)) != 0)
         return false;
     s_note_time (self);
     if (self->upkeep.broken)
@@ -283,7 +335,7 @@ static void s_load (follow_export_t *self, backup_folder_t *folder)
             "warning: %s has the backup of another cluster; that stays as it is, and a new "
             "history begins",
             writer->pin.name);
-    const backup_file_t *whole = backup_folder_before (folder, backup_clock_max_ms (&self->clock));
+    const backup_file_t *whole = backup_folder_before (folder, s_clock_max_ms (&self->clock));
     self->complete_ms = whole ? whole->rounds.began : 0;
     self->told_whole = self->told_whole && !writer->full_copy_due;
 }
