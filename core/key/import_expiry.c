@@ -18,7 +18,8 @@ static bool s_is_content (const sibling_t *version, uint64_t wall_ms)
 
 static bool s_is_live (const import_side_t *side, const sibling_t *version, uint64_t wall_ms)
 {
-    return s_is_content (version, wall_ms) && key_expiry_of (&side->expiries, version) > wall_ms;
+    return sibling_is (version, KINDS_LIVE) &&
+           key_expiry_visible_until (&side->expiries, version) > wall_ms;
 }
 
 static void s_init_side (import_side_t *side, const object_t *state, uint64_t wall_ms)

@@ -90,14 +90,6 @@ static const sibling_t *s_find_value (const object_t *field, bytes_t value)
     return found;
 }
 
-static const sibling_t *s_find_dot (const object_t *field, dot_t dot)
-{
-    for (size_t i = 0; i < field->siblings.count; i++)
-        if (context_compare_dots (field->siblings.items[i].dot, dot) == 0)
-            return &field->siblings.items[i];
-    return NULL;
-}
-
 /*  The field's version under last-write-wins, or NULL. */
 static const sibling_t *s_find_latest (const object_t *field)
 {
@@ -441,13 +433,13 @@ static bool s_is_obsolete (const planner_t *self, const sibling_t *version)
     dot_t named = version_value (version).extended;
     if (sibling_is_latest (version))
         return named.counter > 0 && context_covers_in (&filed->context, version->field, named) &&
-               !s_find_dot (&field, named) &&
+               !object_at (&field, named) &&
                view_value_expiry (&field, version->field, version->value) <= self->rules.wall_ms;
     /* If the extended version is gone already, the file may be older than the extension. */
     for (size_t i = 0; version && i < present.siblings.count; i++) {
         if (context_covers_in (&filed->context, version->field, version->dot))
-            return !s_find_dot (&field, version->dot);
-        version = s_find_dot (&present, version_value (version).extended);
+            return !object_at (&field, version->dot);
+        version = object_at (&present, version_value (version).extended);
     }
     return false;
 }

@@ -48,7 +48,8 @@ static bool s_find_removed (const newer_writes_t *self, bytes_map_t *fields)
     bool found = false;
     key_expiries_t ends;
     key_expiry_collect (self->surveyed, &ends);
-    bytes_map_t origins; /* A share lives on in a later one with its origin, or in a fold. */
+    /* A share lives on in a later one with its origin (stored as its put_id), or in a fold. */
+    bytes_map_t origins;
     bytes_map_init (&origins, self->present->siblings.count);
     for (size_t i = 0; i < self->present->siblings.count; i++)
         if (sibling_is (&self->present->siblings.items[i], KIND_SHARE))
