@@ -24,7 +24,6 @@ libmessages_a_SOURCES = \
 	%D%/endpoint.c %D%/endpoint.h \
 	%D%/key_list.c %D%/key_list.h \
 	%D%/limits.h \
-	%D%/long_hash.c %D%/long_hash.h \
 	%D%/memory.c %D%/memory.h \
 	%D%/message.c %D%/message.h \
 	%D%/number.c %D%/number.h \

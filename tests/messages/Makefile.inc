@@ -11,7 +11,6 @@ unit_tests += %D%/unit
 	%D%/test_codec.c \
 	%D%/test_endpoint.c \
 	%D%/test_formats.c \
-	%D%/test_long_hash.c \
 	%D%/test_message.c \
 	%D%/test_number.c \
 	%D%/test_patch.c \
