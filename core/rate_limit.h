@@ -11,8 +11,7 @@
  *
  *  Transfers and hints restore redundancy, so they have a floor: the slices that `repair/rate`
  *  needs. The floor only shortens pauses. Each state still waits for room among those on their way,
- *  so a slower link or disk sets the pace. Routine comparisons have no floor. Hints are also
- *  paced by their number (key_pace.h).
+ *  so a slower link or disk sets the pace, or for hints key_pace.h. Comparisons have no floor.
  */
 #ifndef CARTWHEEL_RATE_LIMIT_H
 #define CARTWHEEL_RATE_LIMIT_H

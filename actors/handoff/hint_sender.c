@@ -486,8 +486,8 @@ static void s_replicated (hint_sender_t *self, const event_t *event, effects_t *
         hint_sender_flush (self, effects);
 }
 
-/*  Each near member that does not get hints may hold some. So a sender's share of one disk's rate is
- *  the number of receivers, divided by that of the other members. */
+/*  Each near member that does not get hints may hold some. So a sender's share of one disk's rate
+ *  is the number of receivers, divided by that of the other members. */
 static uint32_t s_share (const hint_sender_t *self)
 {
     size_t count, near = 0, receivers = self->receivers.count > 0 ? self->receivers.count : 1;

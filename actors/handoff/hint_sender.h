@@ -10,7 +10,7 @@
  *  A window limits the unacknowledged bytes. It begins small, and grows while answers are prompt.
  *  It shrinks when they take longer than a node's distance explains, or than the quickest answer of
  *  a near node, as in LEDBAT (RFC 6817). So the link's queue stays short, and new writes pass.
- *  While clients wait, a pace (core/key_pace.h) also keeps the disks of near receivers free for them.
+ *  Under load, a pace (core/key_pace.h) also keeps the disks of near receivers free for clients.
  */
 #ifndef CARTWHEEL_HINT_SENDER_H
 #define CARTWHEEL_HINT_SENDER_H

@@ -11,8 +11,7 @@
  *
  *  A node without client requests cannot measure that. It adds a slice every 8 s, up to what the
  *  other nodes allow (backpressure.h). While no client waits anywhere, background work may take
- *  all slices. It always has one. Transfers and hints have higher floors (core/rate_limit.h,
- *  core/key_pace.h).
+ *  all slices. It always has one. Transfers and hints have a higher floor (core/rate_limit.h).
  */
 #ifndef CARTWHEEL_THROTTLE_H
 #define CARTWHEEL_THROTTLE_H
