@@ -10,4 +10,5 @@ cartwheel_simulate_SOURCES = \
 	tools/cli/command_output.c \
 	tools/cli/service_log.c \
 	tools/common/print.c
-cartwheel_simulate_LDADD = libactors.a libsimulator.a libcore.a libstore.a $(client_libraries) -lm
+cartwheel_simulate_LDADD = libactors.a libsimulator.a libcore.a libstore.a $(client_libraries) \
+	$(MD_LIBS) -lm
