@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "client.h"
+#include "client/routing/try_limits.h"
 #include "messages/memory.h"
 #include "single.h"
 
@@ -28,9 +29,12 @@ key_name_list_t short_changed_fields (const cw_change_t *changes, size_t count)
 {
     if (count == 0 || count > NAMES_COUNT)
         return (key_name_list_t){0};
-    for (size_t i = 0; i < count; i++)
-        if (changes[i].op == CW_DELETE && changes[i].field.size == 0)
+    size_t bytes = 0; /* A read gets no time for an upload, so it must be a small request. */
+    for (size_t i = 0; i < count; i++) {
+        bytes += changes[i].field.size + 2;
+        if (bytes >= TRY_LARGE_BYTES || (changes[i].op == CW_DELETE && changes[i].field.size == 0))
             return (key_name_list_t){0};
+    }
     key_name_list_t names = {.items = memory_new (count, sizeof *names.items), .count = count};
     for (size_t i = 0; i < count; i++)
         names.items[i].bytes = bytes_view (changes[i].field.data, changes[i].field.size);

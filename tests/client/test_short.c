@@ -1,4 +1,5 @@
 /*  test_short.c - cw_set, cw_remove_key, cw_exists, cw_value and cw_each_key. */
+#include "client/short.h"
 #include <criterion/criterion.h>
 #include <string.h>
 
@@ -265,4 +266,16 @@ Test (short, a_failed_get_is_not_called_a_key_without_a_value)
     cr_expect_str_neq (cw_error (client), "the key has no value");
     cw_destroy (&client);
     server_destroy (&server);
+}
+
+Test (short, a_read_names_no_more_fields_than_a_small_request_holds)
+{
+    static const uint8_t name[254];
+    cw_change_t changes[128];
+    for (size_t i = 0; i < 128; i++)
+        changes[i] = (cw_change_t){.op = CW_PUT, .field = {name, sizeof name}};
+    key_name_list_t names = short_changed_fields (changes, 127);
+    cr_assert_eq (names.count, 127);
+    free (names.items);
+    cr_assert_eq (short_changed_fields (changes, 128).count, 0, "32 KiB are an upload");
 }
