@@ -166,7 +166,7 @@ class Bench(harness.Case):
             variables = dict(word.split("=", 1) for word in given)
             commands.setdefault(variables.get("OF", "loads"), {}).update(variables)
         self.assertGreater(len(commands), 8)
-        for name in "large", "journaled", "tail":  # they need root, and mount disks
+        for name in "large", "journaled", "tail", "sizing":  # they need root, for disks or cgroups
             del commands[name]
         if not os.path.exists("/usr/bin/redis-server"):
             del commands["shop"]  # test_peers reports that
