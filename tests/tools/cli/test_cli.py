@@ -474,6 +474,7 @@ class Usage(harness.Case):
             source = source.replace("auth_read_password (", '(options, "--password" (options, "--short-password"')
             source = source.replace("gateway_begin (", '(options, "--token"')
             source = re.sub(r"\[PATTERNS_\w+\] =", "(options,", source)  # key_patterns.c has a table of the names that it reads
+            source = re.sub(r"faults\[\] = .*", lambda table: table[0].replace('"--', '(options, "--'), source)  # so has cmd_simulate.c
             if "MEMBER_FILE_OPTION" in source:  # member_file.c reads that row
                 shared = {*shared, "--state"}
             read = set(re.findall(r'options,\s+"(--[a-z-]+)"', source))
