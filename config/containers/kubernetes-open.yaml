@@ -155,4 +155,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: 02cbabda9f21db39
+# checksum: b8c335ca3f26c6c2

@@ -277,4 +277,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: a6315c6d3cdfdb4d
+# checksum: 737eda4e27a2f06b
