@@ -23,8 +23,8 @@ cw_status_t data_check (cw_client_t *client, const cw_call_t *what, const cw_cal
 void data_request_init (data_request_t *self, const cw_call_t *what);
 void data_request_add_options (data_request_t *self, const cw_call_options_t *more);
 /*  Makes a get show only these fields, whose names it borrows. Its status and context are those of
- *  the whole key. A `narrow` context omits the counters of other fields, so it suits only a write of
- *  the named ones (gateway-protocol.md, A part of a large key). */
+ *  the whole key. A `narrow` context omits the counters of other fields, so it suits only a write
+ *  of the named ones (gateway-protocol.md, A part of a large key). */
 void data_request_select (data_request_t *self, key_name_list_t names, bool narrow);
 /*  Whether a call of this op needs a put_id. */
 bool data_has_put_id (cw_op_t op);

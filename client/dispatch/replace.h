@@ -3,8 +3,8 @@
  *  The job's request is the write, without a context. prior_read.h judges the read, and hot_key.h
  *  says when both are repeated. A value that another client writes in between survives.
  *
- *  A write of several fields, or a delete of all, needs the context of the whole key, but none of its
- *  values. That context lists each counter of the key, unless the read is *narrow*.
+ *  A write of several fields, or a delete of all, needs the context of the whole key, but none of
+ *  its values. That context lists each counter of the key, unless the read is *narrow*.
  */
 #ifndef CARTWHEEL_REPLACE_H
 #define CARTWHEEL_REPLACE_H
