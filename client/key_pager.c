@@ -146,10 +146,15 @@ void key_pager_prefetch (const key_pager_t *self, cw_client_t *client, key_prefe
     dispatcher_destroy (&dispatcher);
 }
 
+bool key_pager_is_prefetched (const key_pager_t *self, const key_prefetch_t *prefetch)
+{
+    return prefetch->taken < prefetch->count && self->after.size == 0;
+}
+
 cw_status_t key_pager_next_from (key_pager_t *self, cw_client_t *client, key_prefetch_t *prefetch,
                                  cw_page_t *page)
 {
-    if (prefetch->taken == prefetch->count || self->after.size > 0)
+    if (!key_pager_is_prefetched (self, prefetch))
         return key_pager_next (self, client, page);
     const struct key_ask *ask = &prefetch->asks[prefetch->taken++];
     cw_page_clear (page);
@@ -177,7 +182,7 @@ cw_status_t key_pager_next_ahead (key_pager_t *self, cw_client_t *client, key_pr
     if (asks && self->width > 1)
         key_pager_prefetch (self, client, prefetch,
                             MIN (self->width, partitions - self->partition));
-    bool prefetched = prefetch->taken < prefetch->count && self->after.size == 0;
+    bool prefetched = key_pager_is_prefetched (self, prefetch);
     cw_status_t status = key_pager_next_from (self, client, prefetch, page);
     if (asks)
         self->width = s_next_width (client, MAX (self->width, 1), clock_now_ms () - began_ms);

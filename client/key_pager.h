@@ -39,6 +39,8 @@ cw_status_t key_pager_next_from (key_pager_t *self, cw_client_t *client, key_pre
  *  quick. If a prefetched page has failed, `page` is empty, and the next call asks for it alone. */
 cw_status_t key_pager_next_ahead (key_pager_t *self, cw_client_t *client, key_prefetch_t *prefetch,
                                   uint32_t partitions, cw_page_t *page);
+/*  Whether the next page is among the prefetched ones, and so needs no request. */
+bool key_pager_is_prefetched (const key_pager_t *self, const key_prefetch_t *prefetch);
 void key_prefetch_clear (key_prefetch_t *self);
 
 /*  Returns the request for the next page. This function and the next one are the steps of

@@ -60,7 +60,7 @@ static cw_status_t s_list (listing_t *self, cw_client_t *client, key_prefetch_t 
     key_pager_t *pager = &self->pager;
     cw_page_t page = {0};
     uint32_t partition = pager->partition;
-    bool prefetched = prefetch->taken < prefetch->count && pager->after.size == 0;
+    bool prefetched = key_pager_is_prefetched (pager, prefetch);
     pager->limit = (unsigned) MIN (self->limit - json_array_size (keys), LISTING_KEYS);
     cw_status_t status = key_pager_next_ahead (pager, client, prefetch, self->partitions, &page);
     if (prefetched && page.count > pager->limit) { /* It was asked for when more room was left. */
@@ -90,8 +90,7 @@ static void s_run (task_t *task, cw_client_t *client)
     cw_status_t status = key_pager_count (client, &self->partitions);
     while (status == CW_OK && self->pager.partition < self->partitions &&
            json_array_size (keys) < self->limit &&
-           (clock_now_ms () < until_ms ||
-            (prefetch.taken < prefetch.count && !self->pager.after.size)))
+           (clock_now_ms () < until_ms || key_pager_is_prefetched (&self->pager, &prefetch)))
         status = s_list (self, client, &prefetch, keys);
     key_prefetch_clear (&prefetch);
     char *next = self->pager.partition < self->partitions ? s_write_cursor (self) : NULL;
