@@ -11,7 +11,7 @@
     .if_unchanged = DATA_HAS_MEMBER (with, again) ? (with)->if_unchanged : (cw_bytes_t){0}, \
     .again = DATA_MEMBER (with, again)
 
-/*  What the library's own calls may add to the public options. Each may be NULL. */
+/*  The library's own calls may add these to the public options. Each may be NULL. */
 typedef struct {
     replace_t *replace;
     absence_t *absence;

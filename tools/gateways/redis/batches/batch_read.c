@@ -96,7 +96,7 @@ static bool s_refuse_stale_read (batch_t *self)
     return true;
 }
 
-/*  What has come of running the jobs on the copy. */
+/*  The outcome of running the jobs on the copy. */
 typedef enum {
     RUN_GOOD,
     RUN_NEEDS_ALL_ITEMS, /* A job has needed or deleted items that the read has left out. */
