@@ -13,6 +13,7 @@
 #define SOON_US 1000000u
 #define AFTER_YOU_US 3000000u /* for the other owner to begin, if it saw the same change */
 #define WAIT_US 4000000u      /* All members hear of a backlog of hints within this time. */
+#define STALL_US 10000000u    /* A delivery of hints may begin late or stall for so long. */
 #define RETRY_US 1000000u
 #define RETRY_MAX_US 60000000u
 #define LOOKS_COUNT 65536u /* pairs that one step examines */
@@ -191,13 +192,18 @@ void schedule_report (schedule_t *self, repair_progress_t *progress)
 
 /* ---- reach ---- */
 
+static void s_hear_backlog (schedule_t *self, uint64_t now_us)
+{
+    self->wait_us = self->backlog_us = now_us + WAIT_US;
+}
+
 void schedule_hear (schedule_t *self, const ring_t *ring, uint64_t now_us)
 {
     if (ring_has_regions (ring))
         s_hear_near (self, ring, now_us);
     size_t members_count;
     const member_t *members = ring_members (ring, &members_count);
-    bool any = false;
+    bool any = false, lasts = now_us < self->wait_us + STALL_US;
     for (size_t i = 0; i < members_count; i++) {
         schedule_peer_t *peer = s_find_peer (self->peers, self->peers_count, members[i].node);
         if (peer == NULL)
@@ -206,9 +212,12 @@ void schedule_hear (schedule_t *self, const ring_t *ring, uint64_t now_us)
         bool changed = peer->begins_here ? back || peer->nonce != members[i].nonce
                                          : back && peer->was_reachable;
         bool delivers = ring_refuses (ring, peer->node) & REFUSES_COMPARISONS;
-        if (members[i].reachable ? back || delivers || peer->nonce != members[i].nonce
-                                 : peer->reachable)
+        bool returns = members[i].reachable && (back || peer->nonce != members[i].nonce);
+        if (members[i].reachable && delivers)
+            s_hear_backlog (self, now_us);
+        else if (returns || (peer->reachable && !members[i].reachable))
             self->wait_us = now_us + WAIT_US;
+        peer->catches_up = returns || (peer->catches_up && lasts);
         peer->reachable = members[i].reachable;
         peer->nonce = members[i].nonce;
         peer->was_reachable = peer->was_reachable || peer->reachable;
@@ -236,15 +245,26 @@ void schedule_hear (schedule_t *self, const ring_t *ring, uint64_t now_us)
 void schedule_allow (schedule_t *self, const allowance_t *allowance, uint64_t now_us)
 {
     if (allowance->backlog)
-        self->wait_us = now_us + WAIT_US;
+        s_hear_backlog (self, now_us);
 }
 
 /* ---- pairs ---- */
 
+/*  In a cluster with regions, the backlog may be that of a narrow link, which can last for ever. */
+static bool s_waits (const schedule_t *self, const ring_t *ring, uint64_t node, uint64_t now_us)
+{
+    if (ring_is_distant (ring, node))
+        return now_us < self->wait_us;
+    if (now_us >= self->backlog_us || ring_has_regions (ring))
+        return false;
+    const schedule_peer_t *peer = s_find_peer (self->peers, self->peers_count, node);
+    return peer != NULL && peer->catches_up;
+}
+
 bool schedule_admits (const schedule_t *self, const ring_t *ring, const pair_t *pair,
                       uint64_t now_us)
 {
-    if (!pair_exists (pair, ring) || (now_us < self->wait_us && ring_is_distant (ring, pair->peer)))
+    if (!pair_exists (pair, ring) || s_waits (self, ring, pair->peer, now_us))
         return false;
     const slot_t *here = ring_slot (ring, pair->partition, pair->here);
     const slot_t *there = ring_slot (ring, pair->partition, pair->there);

@@ -40,6 +40,7 @@ typedef struct {
     bool was_reachable;
     bool reachable;
     bool just_reachable;
+    bool catches_up; /* It has returned, and its hints may still be on their way. */
     bool guest; /* its region lacks an open slot in some partition */
     uint32_t region;
 } schedule_peer_t;
@@ -59,6 +60,7 @@ typedef struct {
     uint64_t loss_hash;  /* changes with each loss */
     uint64_t version;    /* of the ring that the pairs are from */
     uint64_t wait_us;    /* distant replicas wait until then */
+    uint64_t backlog_us; /* A member delivers a backlog of hints until then, at least. */
     uint32_t last_loss;  /* its time, in the unit of schedule_pair_t.due */
     bool has_new_doubts; /* There may be some since the last schedule_report. */
 } schedule_t;
@@ -82,12 +84,15 @@ void schedule_done (schedule_t *self, const pair_t *pair, uint64_t now_us);
 void schedule_retry (schedule_t *self, const pair_t *pair, uint64_t now_us);
 void schedule_again (schedule_t *self, const pair_t *pair, uint64_t now_us);
 
-/*  Delays comparisons with distant replicas if the allowance reports a backlog of hints here. */
+/*  Delays comparisons, as schedule_admits says, if the allowance reports a backlog of hints here. */
 void schedule_allow (schedule_t *self, const allowance_t *allowance, uint64_t now_us);
 /*  Returns true if both slots of the pair are READY, still have the same owners, and need not wait.
  *  Distant replicas wait while any member delivers a backlog of hints, because each pair would send
  *  the same keys again. They also wait briefly after a member fails or returns, since news of a
- *  backlog may follow. */
+ *  backlog may follow.
+ *
+ *  Without regions, a peer that has returned waits for the backlog that follows its return. A
+ *  comparison would read its whole cold disk, only to find the keys that the hints will bring. */
 bool schedule_admits (const schedule_t *self, const ring_t *ring, const pair_t *pair,
                       uint64_t now_us);
 

@@ -126,6 +126,8 @@ void background_tick (coordinator_t *self, uint64_t now_us, effects_t *effects)
     self->delivers_backlog =
         self->allowance.slices < LIMIT_SLICES_COUNT &&
         self->store_stats.hints_delivered >= self->last_stats.hints_delivered + MANY_HINTS;
+    if (self->delivers_backlog)
+        paths_note_backlog (self);
     s_next_second (self, idle && !loaded, effects);
     s_tell (self, effects);
     paths_tick (self, effects);

@@ -292,6 +292,11 @@ void paths_tick (coordinator_t *self, effects_t *effects)
     s_report (self, true, effects);
 }
 
+void paths_note_backlog (coordinator_t *self)
+{
+    self->paths.backlog_ticks = BACKLOG_TICKS;
+}
+
 void paths_take (coordinator_t *self, const message_t *message, effects_t *effects)
 {
     paths_t *paths = &self->paths;
@@ -304,7 +309,7 @@ void paths_take (coordinator_t *self, const message_t *message, effects_t *effec
         paths->unflushed = unflushed;
         paths->replica_answered = true;
     } else if (message->type == MESSAGE_path_report)
-        paths->backlog_ticks = BACKLOG_TICKS;
+        paths_note_backlog (self);
     else if (message->type == MESSAGE_roots)
         paths->pinged |= s_is_witness (self, message->roots.request);
     else if (message->type == MESSAGE_roots_reply) {

@@ -22,6 +22,8 @@
 void paths_start (coordinator_t *self, effects_t *effects);
 /*  Call once a second. */
 void paths_tick (coordinator_t *self, effects_t *effects);
+/*  This node delivers a backlog of hints. It reports REFUSES_COMPARISONS for the next seconds. */
+void paths_note_backlog (coordinator_t *self);
 /*  Call after each snapshot, peers, store_stats_reply, path_report and roots_reply, and with a ping
  *  that the replica here has passed on. The `request` of that ping names its sender. */
 void paths_take (coordinator_t *self, const message_t *message, effects_t *effects);

@@ -1,4 +1,4 @@
-/*  test_schedule.c - which members make an owner doubt that another region has all writes. */
+/*  test_schedule.c - when comparisons wait, and which members make an owner doubt another region. */
 #include "antientropy_rig.h"
 
 #include "core/capabilities.h"
@@ -48,4 +48,38 @@ Test (schedule, a_writer_without_replicas_counts_like_one_of_this_region)
     cr_assert (s_follows_up (""));
     cr_assert (s_follows_up ("ap"));
     cr_assert_not (s_follows_up ("us"), "its own region compares");
+}
+
+/*  Gossip reports each second. */
+static void s_run_with_gossip (rig_t *rig, unsigned seconds)
+{
+    for (unsigned i = 0; i < seconds; i++) {
+        rig_peers (rig);
+        rig_run (rig, SECOND);
+    }
+}
+
+Test (schedule, only_a_node_that_has_returned_waits_for_a_backlog_of_hints)
+{
+    rig_t rig;
+    rig_open (&rig, PARTITIONS, 3, 3);
+    rig_start (&rig);
+    s_run_with_gossip (&rig, 20);
+    rig_write (&rig, 1, 0, 1);
+    rig.reachable &= ~(1u << 2);
+    s_run_with_gossip (&rig, 5);
+    rig.reachable |= 1u << 2;
+    rig.refuses[3] = REFUSES_COMPARISONS;
+    s_run_with_gossip (&rig, 2 * rig.settings.repair_s);
+    cr_assert (rig_equal (&rig, 1, 3));
+    cr_assert_not (rig_equal (&rig, 1, 2));
+    rig.refuses[3] = 0;
+    s_run_with_gossip (&rig, 80);
+    cr_assert (rig_equal (&rig, 1, 2));
+
+    rig_write (&rig, 1, 1, 1);
+    rig.refuses[3] = REFUSES_COMPARISONS;
+    s_run_with_gossip (&rig, 2 * rig.settings.repair_s);
+    cr_assert (rig_equal (&rig, 1, 2), "a later backlog does not follow its return");
+    rig_close (&rig);
 }

@@ -228,6 +228,7 @@ Test (background, while_clients_wait_anti_entropy_waits_for_a_large_delivery)
         s_second (&rig);
         cr_assert_eq (s_allowed (&rig).anti_entropy_paused, seconds[i].waits, "second %zu", i);
         cr_assert_eq (s_allowed (&rig).yields, seconds[i].waits, "purges go on");
+        cr_assert_eq (s_allowed (&rig).backlog, i > 0, "the other nodes hear of it");
     }
     rig_close (&rig);
 }
