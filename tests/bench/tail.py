@@ -46,7 +46,7 @@ def run_row(name: str, builds: dict[str, Path], peers: list[str]) -> tail_report
         with contextlib.ExitStack() as stack:
             title = store if store in builds else PEERS[store][0]
             results[name, title] = row.run(Cartwheel(stack, builds[store], row.settings) if store in builds else PEERS[store][2](stack))
-        print(tail_report.table({(name, title): results[name, title]})[-1].rsplit("|", 2)[0], file=sys.stderr, flush=True)
+        print(tail_report.table({(name, title): results[name, title]})[-1], file=sys.stderr, flush=True)
     return results
 
 

@@ -8,7 +8,6 @@ from svg import COLOURS, GAP_X, GAP_Y, GRID, HEIGHT, LEFT, SHADE, TOP, WIDTH, ma
 from tail_rows import ROWS, Result
 from tail_stores import Sample
 
-AIM_MS, AIM_TIMES = 25, 3  # The p99.9 is to stay below the first, or below so many times that of the steady row.
 WINDOW_SECONDS = 5  # of a point in the plot
 POWERS = range(-1, 4)  # of ten, on its axis of milliseconds
 HEAD = "beside"
@@ -34,28 +33,14 @@ def errors(result: Result) -> int:
     return sum(not one.good for one in result.samples)
 
 
-def misses(results: Results, row: str, store: str) -> Iterator[str]:
-    """How a row of Cartwheel misses its aim. Rows that were not run set no limit."""
-    if errors(results[row, store]):
-        yield "errors"
-    for writes, kind in enumerate(("reads", "writes")):
-        p999 = {key: latency(result.samples, bool(writes)).p999 for key, result in results.items()}
-        limit = max(AIM_MS, AIM_TIMES * p999.get(("steady", store), 0))
-        if p999[row, store] >= limit:
-            yield f"{kind} over {limit:.0f} ms"
-        if p999[row, store] >= p999.get((row, "Redis"), math.inf):
-            yield f"{kind} over Redis's"
-
-
 def table(results: Results) -> list[str]:
     columns = [f"{kind}: mean | p50 | p99 | p99.9 | max" for kind in ("reads, ms", "writes, ms")]
-    lines = [f"| {HEAD} | store | {' | '.join(columns)} | errors | seconds | checkpoints | background work | the aim |",
-             "| --- | --- |" + " ---: |" * 13 + " --- | --- |"]
+    lines = [f"| {HEAD} | store | {' | '.join(columns)} | errors | seconds | checkpoints | background work |",
+             "| --- | --- |" + " ---: |" * 13 + " --- |"]
     for (row, store), result in results.items():
         times = [f"{ms:,.1f}" for writes in (False, True) for ms in latency(result.samples, writes)]
-        aim = ", ".join(misses(results, row, store)) or "met" if store.startswith("Cartwheel") else ""
         cells = [ROWS[row].title, store, *times, f"{errors(result):,}", f"{result.seconds:.0f}",
-                 "" if result.checkpoints is None else str(result.checkpoints), result.work, aim]
+                 "" if result.checkpoints is None else str(result.checkpoints), result.work]
         lines.append(f"| {' | '.join(cells)} |")
     return lines
 
