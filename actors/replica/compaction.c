@@ -60,12 +60,13 @@ void compaction_consider (replica_t *self)
         uint64_t live = s_live_bytes (self, i), file = store_size (self->store, i);
         uint64_t *peak = &compaction->peak_bytes[i];
         bool slow = live + live / SLOW_SHARE >= compaction->live_bytes[i];
+        bool delivers = i == STORE_HINTS && live < compaction->live_bytes[i];
         compaction->live_bytes[i] = live;
         if (first && file / 2 > *peak) /* an earlier process has deleted much */
             *peak = file / 2;
         bool halved = live < *peak / 2 && file >= 2 * live + WASTE_BYTES;
         bool needed = self->read_only && file > live && *peak - live >= FULL_BYTES;
-        if (slow && !running && (halved || needed))
+        if (slow && !running && ((halved && !delivers) || needed))
             s_want (self, i);
     }
 }

@@ -2,7 +2,8 @@
  *
  *  A compaction begins at an operator's `compact`. It also begins by itself, once deletes have
  *  slowed down: if half of a database's records are gone, or if some are gone and the disk is still
- *  full. In the first case it copies less than was deleted.
+ *  full. In the first case it copies less than was deleted. It also waits for the end of a delivery
+ *  of hints then, because it would copy hints that are about to go.
  */
 #ifndef CARTWHEEL_COMPACTION_H
 #define CARTWHEEL_COMPACTION_H

@@ -12,6 +12,7 @@ unit_tests += %D%/unit
 	%D%/test_budget.c \
 	%D%/test_change_log.c \
 	%D%/test_commit_queue.c \
+	%D%/test_compaction.c \
 	%D%/test_damaged_record.c \
 	%D%/test_discard.c \
 	%D%/test_disk_space.c \

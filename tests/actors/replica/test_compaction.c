@@ -1,0 +1,52 @@
+/*  test_compaction.c - when a compaction begins by itself. */
+#include <criterion/criterion.h>
+
+#include "actors/replica/compaction.h"
+#include "messages/memory.h"
+
+#define FILE_BYTES (UINT64_C (100) << 20)
+#define STEP_BYTES (FILE_BYTES / 200)
+#define LOOK_US 2000000u
+
+static uint64_t s_size (store_t *store, store_database_t database)
+{
+    (void) store, (void) database;
+    return FILE_BYTES;
+}
+
+/*  Deletes slowly from a full database. Returns what is left when its compaction is wanted. */
+static uint64_t s_left_bytes (store_database_t database, uint64_t last_bytes, bool disk_full)
+{
+    store_t store = {.vtable = &(store_vtable_t){.size = s_size}};
+    replica_t *self = memory_new (1, sizeof *self);
+    self->store = &store;
+    self->read_only = disk_full;
+    self->records.counted = self->hints.counted = true;
+    self->records.bytes = self->hints.bytes = FILE_BYTES;
+    uint64_t *live = database == STORE_HINTS ? &self->hints.bytes : &self->records.bytes;
+    for (unsigned look = 0; look < 300 && !self->compaction.wanted[database]; look++) {
+        *live -= *live > last_bytes ? STEP_BYTES : 0;
+        self->now_us += LOOK_US;
+        compaction_consider (self);
+    }
+    cr_assert (self->compaction.wanted[database]);
+    uint64_t left = *live;
+    free (self);
+    return left;
+}
+
+Test (compaction, of_the_data_begins_when_half_is_gone)
+{
+    cr_assert_eq (s_left_bytes (STORE_DATA, 0, false) / (FILE_BYTES / 10), 4);
+}
+
+Test (compaction, of_the_hints_waits_until_their_delivery_stops)
+{
+    cr_assert_eq (s_left_bytes (STORE_HINTS, 0, false), 0);
+    cr_assert_eq (s_left_bytes (STORE_HINTS, FILE_BYTES / 4, false), FILE_BYTES / 4);
+}
+
+Test (compaction, on_a_full_disk_does_not_wait_for_the_delivery)
+{
+    cr_assert_gt (s_left_bytes (STORE_HINTS, 0, true), FILE_BYTES / 2);
+}
