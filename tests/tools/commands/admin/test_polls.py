@@ -102,7 +102,8 @@ class Polls(ClusterCase):
 
     def test_a_leave_at_a_starting_node_is_checked(self):
         cluster = self.new_cluster(2, n=2, r=1, w=2).start()
-        self.assertIn("all writes are refused", self.while_starting(cluster, "leave")[1])
+        # The warning names reads too, if the paused node still counts as down.
+        self.assertRegex(self.while_starting(cluster, "leave")[1], "all writes,? are refused")
 
     def test_the_end_of_the_node_ends_the_wait(self):
         nodes, process, said = self.begin_leave()
