@@ -129,6 +129,18 @@ Test (waiting, a_write_does_not_begin_after_its_until)
     rig_close (&rig);
 }
 
+/*  Otherwise a gateway would take the refusal for a lost majority, and merge an increment. */
+Test (waiting, a_request_that_times_out_before_it_begins_is_only_late)
+{
+    rig_t rig;
+    s_open (&rig);
+    s_ask_in_vain (&rig, rig_about ("get"));
+    rig_ring (&rig, 3, 0);
+    s_pass (&rig, TIMEOUT_MS);
+    cr_assert (rig_failure (&rig, "unavailable").late);
+    rig_close (&rig);
+}
+
 Test (waiting, a_founder_waits_for_the_nodes_that_join)
 {
     rig_t rig;

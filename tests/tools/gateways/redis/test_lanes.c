@@ -284,6 +284,9 @@ Test (lanes, commands_wait_for_two_time_outs_after_a_silence)
          "-> write k put f v sloppy | <- ok | a< :1 | merged 1"},
         {"a condition then fails", HAS_RETURNED
          "a> SETNX k 1 | -> get k decided | +6000 | <- unavailable | a< -TRYAGAIN ..."},
+        {"a read waits for the owners if the fallbacks wake first",
+         SESSIONS HAS_RETURNED "a> GET k | -> get k sloppy | <- hinted f=1 | +100 | "
+                               "-> get k sloppy | <- =v | a< $1 v"},
         {"the nodes may shed the backlog",
          GETS_IN_SILENCE AGAIN "<- overloaded | +20 | -> get k | <- =v | a< $1 v"},
         {"a renewal that does without a majority leaves it to later commands to ask for one",
