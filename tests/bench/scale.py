@@ -34,6 +34,7 @@ SETTLE_SECONDS = 2 * SECONDS
 PATIENCE_SECONDS = 300
 REQUEST_SECONDS = 10
 BATCH = 64
+BEYOND_LOOPBACK = "    bootstrap = timeout\nsecurity\n    trusted = yes\n"  # The node then starts as one on loopback does.
 VALUE = bytes(int(os.environ.get("SIZE", "100")))
 COLUMNS = ["nodes", "ready, s", "CPU time of all until then, s"]
 if KEYS > 0:
@@ -52,7 +53,7 @@ class Node:
                           f"listen\n    client = {client}\n    peer = {peer}\n"
                           f"    gossip = {gossip}\n"
                           f"cluster\n    name = scale\n    seeds = {seed}\n"
-                          f"    partitions = {partitions}\n")
+                          f"    partitions = {partitions}\n" + (BEYOND_LOOPBACK if host else ""))
         self.endpoint = client
         self.log = folder / "log"
         self.client = Client(client, timeout=REQUEST_SECONDS)
