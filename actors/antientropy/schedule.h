@@ -41,7 +41,7 @@ typedef struct {
     bool reachable;
     bool just_reachable;
     bool catches_up; /* It has returned, and its hints may still be on their way. */
-    bool guest; /* its region lacks an open slot in some partition */
+    bool guest;      /* its region lacks an open slot in some partition */
     uint32_t region;
 } schedule_peer_t;
 
@@ -84,7 +84,7 @@ void schedule_done (schedule_t *self, const pair_t *pair, uint64_t now_us);
 void schedule_retry (schedule_t *self, const pair_t *pair, uint64_t now_us);
 void schedule_again (schedule_t *self, const pair_t *pair, uint64_t now_us);
 
-/*  Delays comparisons, as schedule_admits says, if the allowance reports a backlog of hints here. */
+/*  Delays comparisons, as schedule_admits says, if the allowance has a backlog of hints here. */
 void schedule_allow (schedule_t *self, const allowance_t *allowance, uint64_t now_us);
 /*  Returns true if both slots of the pair are READY, still have the same owners, and need not wait.
  *  Distant replicas wait while any member delivers a backlog of hints, because each pair would send
