@@ -4,7 +4,6 @@
  */
 // @ts-check
 import { randomBytes } from "node:crypto";
-import { createRequire } from "node:module";
 
 /** @typedef {string | Uint8Array} Key - in Z85, or as bytes */
 /** @typedef {{ publicKey?: Key, secretKey: Key }} Own - the client's keys */
@@ -20,8 +19,7 @@ let sodium = null;
 
 /** Must have resolved before the first `Curve` is made. */
 export async function loadCiphers () {
-  // The package's ES module needs the global `crypto`, which Node.js 18 lacks.
-  const library = createRequire(import.meta.url)("libsodium-wrappers");
+  const { default: library } = await import("libsodium-wrappers");
   await library.ready;
   sodium = library;
 }

@@ -4,13 +4,11 @@
  *  a repository, npm installs them itself.
  */
 import { spawnSync } from "node:child_process";
-import { createRequire } from "node:module";
-import { fileURLToPath } from "node:url";
 
 try {
-  createRequire(import.meta.url).resolve("libsodium-wrappers");
+  import.meta.resolve("libsodium-wrappers");
 } catch {
-  const done = spawnSync("npm", ["install", "--no-save", "--no-global", "--omit=dev", "--ignore-scripts", "--no-audit", "--no-fund"],
-    { cwd: fileURLToPath(new URL(".", import.meta.url)), stdio: "inherit", shell: process.platform === "win32" });
+  const done = spawnSync("npm install --no-save --no-global --omit=dev --ignore-scripts --no-audit --no-fund",
+    { cwd: import.meta.dirname, stdio: "inherit", shell: true }); // On Windows, only a shell can start npm.
   process.exitCode = done.status ?? 1;
 }

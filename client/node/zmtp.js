@@ -86,7 +86,7 @@ export class Connection {
     this.#socket = connect(address).setNoDelay().setKeepAlive(true, IDLE_MS).unref();
     this.#timer = this.#limit(CONNECT_MS);
     this.#socket.on("connect", () => this.#begin());
-    this.#socket.on("data", (chunk) => this.#take(chunk));
+    this.#socket.on("data", (/** @type {Buffer} */ chunk) => this.#take(chunk));
     this.#socket.on("error", (error) => this.#lose(error));
     this.#socket.on("end", () => this.#lose(new Error("the node closed the connection")));
   }
@@ -175,7 +175,7 @@ export class Connection {
 
   #begin () {
     if (this.#isSelfConnected) {
-      this.#socket.resetAndDestroy?.(); // A reset frees the node's port at once. It needs Node.js 18.3.
+      this.#socket.resetAndDestroy(); // A reset frees the node's port at once.
       this.#fail(Object.assign(new Error("the socket is connected to itself"), { code: "ECONNREFUSED" }));
       return;
     }
