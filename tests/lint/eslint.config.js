@@ -9,5 +9,8 @@ export default [
     js.configs.recommended,
     { ignores: [page], languageOptions: { globals: globals.node } },
     // The site's script runs there too, and tests hand functions to the browser.
-    { files: [`${page}/*.js`, 'docs/site/theme/*.js', 'tests/docs/*.js', 'tests/tools/gateways/web/*.js'], languageOptions: { globals: globals.browser } },
+    {
+        files: [`${page}/*.js`, 'docs/site/theme/*.js', 'tests/docs/*.js', 'tests/tools/gateways/web/*.js'],
+        languageOptions: { ecmaVersion: 2025, globals: globals.browser },
+    },
 ];
