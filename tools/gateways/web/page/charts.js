@@ -117,7 +117,7 @@ class Chart {
         this.tip.classList.toggle('before', index > this.last / 2);
         const rows = this.rows.map(({name, values}) => ({name, value: values[index]}));
         const listed = rows.length <= TIP_NODES ? rows
-            : [...rows].sort((a, b) => (b.value ?? -1) - (a.value ?? -1)).slice(0, TIP_NODES);
+            : rows.toSorted((a, b) => (b.value ?? -1) - (a.value ?? -1)).slice(0, TIP_NODES);
         this.tip.replaceChildren(
             make('time', {}, clock(ended - (this.last - index + 1) * history.step)),
             ...listed.flatMap(row => [tag(row.name), make('b', {}, this.figure([row.value]))]));

@@ -78,7 +78,7 @@ export const isBare = ({values, count}) =>
     count === null && values.every(value => value.bytes.length === 0);
 
 /** @param {Value[]} values @returns {Value | undefined} */
-export const newestOf = values => [...values].sort((a, b) => (b.written ?? 0) - (a.written ?? 0))[0];
+export const newestOf = values => values.toSorted((a, b) => (b.written ?? 0) - (a.written ?? 0))[0];
 
 /** All types that the key's fields have. Several are left by a native client, or by a race.
  *  @param {Entry} entry */

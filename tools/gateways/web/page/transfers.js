@@ -18,7 +18,7 @@ function row ({partition, from, to, phase, done, total, rate})
 /** @param {Status} status */
 export function showTransfers ({transfers, view})
 {
-    const busy = [...transfers].sort((a, b) => b.done / (b.total || 1) - a.done / (a.total || 1))
+    const busy = transfers.toSorted((a, b) => b.done / (b.total || 1) - a.done / (a.total || 1))
         .slice(0, MOST_ROWS);
     const rate = transfers.reduce((sum, transfer) => sum + (transfer.rate || 0), 0);
     $('transfers-note').textContent = transfers.length
