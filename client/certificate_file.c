@@ -8,7 +8,7 @@
 #include "messages/certificate.h"
 #include "messages/secret_text.h"
 
-_Static_assert(CW_KEY_BYTES == LIMIT_PUBLIC_KEY_BYTES, "the public name of one number");
+static_assert (CW_KEY_BYTES == LIMIT_PUBLIC_KEY_BYTES, "the public name of one number");
 
 int cw_read_certificate (cw_certificate_t *certificate, const char *file, bool own, char *why,
                          size_t size)

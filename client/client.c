@@ -24,7 +24,7 @@
 #define CLIENT_TIMEOUT_MS 3600000
 
 /* The public statuses have the same numbers as the protocol's. */
-#define STATUS(upper, lower) _Static_assert((int) CW_##upper == (int) STATUS_##upper, #lower);
+#define STATUS(upper, lower) static_assert ((int) CW_##upper == (int) STATUS_##upper, #lower);
 STATUSES (STATUS)
 #undef STATUS
 

@@ -40,10 +40,10 @@ bool data_exceeds (const request_t *request, uint64_t max, char message[CALL_MES
 
 /*  Whether the caller's struct has a member. The program may be older than this library. */
 #define DATA_HAS_MEMBER(with, member) \
-    ((with) && (with)->size >= offsetof (__typeof__ (*(with)), member) + sizeof (with)->member)
+    ((with) && (with)->size >= offsetof (typeof (*(with)), member) + sizeof (with)->member)
 /*  Returns a member of the caller's struct, or zero if the struct lacks it. */
 #define DATA_MEMBER(with, member) \
-    (DATA_HAS_MEMBER (with, member) ? (with)->member : (__typeof__ ((with)->member)){0})
+    (DATA_HAS_MEMBER (with, member) ? (with)->member : (typeof ((with)->member)) {0})
 
 /*  Returns a result's reply with the fields of a get, or zero. The items of its lists are freed. */
 get_reply_t data_read_got (const cw_result_t *result);

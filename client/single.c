@@ -102,9 +102,9 @@ cw_status_t cw_get (cw_client_t *self, const void *key, size_t key_size,
     return cw_get_with (self, key, key_size, options, NULL, result);
 }
 
-_Static_assert(offsetof (cw_get_options_t, decided) % sizeof (size_t) == 0,
+static_assert (offsetof (cw_get_options_t, decided) % sizeof (size_t) == 0,
                "not in the padding of 0.5.0");
-_Static_assert(offsetof (cw_get_options_t, sum) % sizeof (size_t) == 0 &&
+static_assert (offsetof (cw_get_options_t, sum) % sizeof (size_t) == 0 &&
                    offsetof (cw_call_options_t, sum) % sizeof (size_t) == 0,
                "not in the padding of 0.6.0");
 

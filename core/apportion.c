@@ -2,7 +2,6 @@
 #include "apportion.h"
 
 #include <assert.h>
-#include <stdbool.h>
 #include <stdlib.h>
 
 #include "messages/memory.h"

@@ -9,7 +9,6 @@
 #ifndef CARTWHEEL_ASSIGNMENT_H
 #define CARTWHEEL_ASSIGNMENT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -4,7 +4,6 @@
 #ifndef CARTWHEEL_HLC_H
 #define CARTWHEEL_HLC_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /*  The hybrid clock for a new event: after `seen`, and at or after the wall clock. */

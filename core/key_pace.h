@@ -14,7 +14,6 @@
 #ifndef CARTWHEEL_KEY_PACE_H
 #define CARTWHEEL_KEY_PACE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -16,7 +16,6 @@
 #ifndef CARTWHEEL_RATE_LIMIT_H
 #define CARTWHEEL_RATE_LIMIT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -4,7 +4,6 @@
 #ifndef CARTWHEEL_RTT_H
 #define CARTWHEEL_RTT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 typedef struct {

@@ -5,7 +5,7 @@
 
 #include "hash.h"
 
-_Static_assert(LIMIT_REGIONS == 3, "a row names three voters");
+static_assert (LIMIT_REGIONS == 3, "a row names three voters");
 
 /* ---- records ---- */
 

@@ -10,7 +10,6 @@
 #define CARTWHEEL_BYTES_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

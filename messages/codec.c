@@ -94,7 +94,7 @@ RECORDS (CODEC_FREE)
         .flat = CODEC_FLAT_##form,                                             \
     };
 RECORDS (CODEC_TABLE)
-_Static_assert (sizeof (request_index_t) <= 64 && sizeof (admin_request_index_t) <= 64,
+static_assert (sizeof (request_index_t) <= 64 && sizeof (admin_request_index_t) <= 64,
                 "request.c has the fields of an op in one word");
 /* clang-format on */
 

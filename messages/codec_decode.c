@@ -50,7 +50,7 @@ static msgpack_object *s_tree_room (tree_t *self, reader_t reader, size_t count)
 __attribute__ ((flatten)) static void s_tree_read (tree_t *self, reader_t *reader,
                                                    msgpack_object *values, size_t count)
 {
-    _Static_assert(sizeof (msgpack_object_kv) == 2 * sizeof (msgpack_object), "a pair");
+    static_assert (sizeof (msgpack_object_kv) == 2 * sizeof (msgpack_object), "a pair");
     for (msgpack_object *value = values; value < values + count; value++) {
         reader->offset += token_read (reader->input, reader->offset, value);
         bool map = value->type == MSGPACK_OBJECT_MAP;

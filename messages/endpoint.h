@@ -6,7 +6,6 @@
 #ifndef CARTWHEEL_ENDPOINT_H
 #define CARTWHEEL_ENDPOINT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "bytes.h"

@@ -3,7 +3,6 @@
  */
 #include "memory.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,7 +13,7 @@
 
 #define CACHED_BYTES 1024u /* glibc caches blocks up to this size for each thread */
 
-static _Noreturn void s_exhausted (void)
+[[noreturn]] static void s_exhausted (void)
 {
     fputs ("out of memory: give this process more, or lower limits/in_flight and store/cache\n",
            stderr);

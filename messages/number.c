@@ -2,6 +2,7 @@
 #include "number.h"
 
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -18,8 +19,8 @@ static size_t s_read_digits (bytes_t text, size_t *at, int sign, int64_t *number
 {
     size_t first = *at;
     for (; *at < text.size && text.data[*at] >= '0' && text.data[*at] <= '9'; ++*at)
-        if (*at - first == NUMBER_TEXT_BYTES || __builtin_mul_overflow (*number, 10, number) ||
-            __builtin_add_overflow (*number, sign * (text.data[*at] - '0'), number))
+        if (*at - first == NUMBER_TEXT_BYTES || ckd_mul (number, *number, 10) ||
+            ckd_add (number, *number, sign * (text.data[*at] - '0')))
             return 0;
     return *at - first;
 }
@@ -67,7 +68,7 @@ bytes_t number_add (bytes_t value, int64_t count, uint8_t room[NUMBER_TEXT_BYTES
     number_t sum = {0};
     if (count == 0 || !s_read (value, &sum))
         return bytes_lend (value);
-    if (__builtin_add_overflow (sum.whole, count, &sum.whole))
+    if (ckd_add (&sum.whole, sum.whole, count))
         sum = (number_t){count < 0 ? INT64_MIN : INT64_MAX, 0};
     else if (sum.whole > 0 && sum.fraction < 0)
         sum = (number_t){sum.whole - 1, sum.fraction + ONE};

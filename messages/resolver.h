@@ -16,7 +16,6 @@
 #ifndef CARTWHEEL_RESOLVER_H
 #define CARTWHEEL_RESOLVER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

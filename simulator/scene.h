@@ -35,12 +35,12 @@ void scene_pass (sim_t *sim, uint64_t seconds);
 /*  Fails `reached` unless `holds`. The sentence says what should be so. */
 void scene_reach (sim_t *sim, bool holds, const char *sentence);
 /*  Waits until the condition holds, for so many seconds at most, and then calls scene_reach. */
-#define SCENE_AWAIT(sim, seconds, condition, sentence)                      \
-    do {                                                                    \
-        uint64_t until_us_ = (sim)->now_us + (seconds) *UINT64_C (1000000); \
-        while (!(sim)->failed && (sim)->now_us < until_us_ && !(condition)) \
-            sim_pass ((sim), (sim)->now_us + 50000, false);                 \
-        scene_reach ((sim), (condition), (sentence));                       \
+#define SCENE_AWAIT(sim, seconds, condition, sentence)                       \
+    do {                                                                     \
+        uint64_t until_us_ = (sim)->now_us + (seconds) * UINT64_C (1000000); \
+        while (!(sim)->failed && (sim)->now_us < until_us_ && !(condition))  \
+            sim_pass ((sim), (sim)->now_us + 50000, false);                  \
+        scene_reach ((sim), (condition), (sentence));                        \
     } while (0)
 
 /* ---- requests ---- */

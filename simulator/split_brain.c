@@ -15,7 +15,7 @@
 
 static bool s_side (const sim_t *sim, size_t node)
 {
-    return sim->operator.split_brain.side>> sim->nodes[node].first & 1;
+    return sim->operator.split_brain.side >> sim->nodes[node].first & 1;
 }
 
 /*  Cuts the links between the sides until `until_us`. */
@@ -78,7 +78,7 @@ static bool s_is_open (const sim_t *sim, size_t victim)
 {
     for (size_t i = 0; i < sim->plan.first_count; i++)
         if (s_side (sim, i) != s_side (sim, victim) && !s_has_noted (sim, i, victim))
-            return sim->operator.split_brain.victims>> sim->nodes[victim].first & 1;
+            return sim->operator.split_brain.victims >> sim->nodes[victim].first & 1;
     return false;
 }
 

@@ -7,7 +7,6 @@
 #ifndef CARTWHEEL_FILE_LIMIT_H
 #define CARTWHEEL_FILE_LIMIT_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 /*  Whether a call that failed with `error` is to be made again. If no descriptor was free, this

@@ -7,7 +7,6 @@
 #define CARTWHEEL_FOLDER_H
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -9,7 +9,6 @@
 #define CARTWHEEL_FOLDER_PIN_H
 
 #include <limits.h>
-#include <stdbool.h>
 
 /*  The refusal of a backup, with its folder and the `fate` of folder_pin_check. */
 #define BACKUP_DISPLACED "folder: %.512s %.400s, so the copy was removed; try again"

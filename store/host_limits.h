@@ -6,7 +6,6 @@
 #ifndef CARTWHEEL_HOST_LIMITS_H
 #define CARTWHEEL_HOST_LIMITS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 typedef struct {

@@ -11,7 +11,7 @@
 
 /*  As in <criterion/abort.h>, which a build without Criterion lacks. */
 void criterion_continue_test (void);
-_Noreturn void criterion_abort_test (void);
+[[noreturn]] void criterion_abort_test (void);
 
 static void s_pass_on (const char *name)
 {

@@ -21,6 +21,9 @@ jobs:
         with:
           fetch-depth: 0 # Tests compare with the last release.
           persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - name: Run the tests
         run: |
           git config --system --add safe.directory '*'

@@ -18,7 +18,7 @@
 /*  The wait is longer than a lease, because a request's `until` is too late by the duration of the
  *  earlier request from which the client learned this node's clock. */
 #define OVERWRITE_WAIT_MS LIMIT_REPLACE_WAIT_MS
-_Static_assert(OVERWRITE_WAIT_MS > OVERWRITE_LEASE_MS, "no first try outlasts the wait");
+static_assert (OVERWRITE_WAIT_MS > OVERWRITE_LEASE_MS, "no first try outlasts the wait");
 
 /*  Call it after attempts_open. Returns false if the write must be refused, because its
  *  acknowledgements could not replace a read. A resend always passes, to store its witness. */

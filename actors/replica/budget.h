@@ -10,7 +10,6 @@
 #ifndef CARTWHEEL_REPLICA_BUDGET_H
 #define CARTWHEEL_REPLICA_BUDGET_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define BUDGET_PAGE_US 40u /* A page from the disk costs about this much CPU time. */

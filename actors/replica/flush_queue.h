@@ -8,7 +8,6 @@
 #ifndef CARTWHEEL_FLUSH_QUEUE_H
 #define CARTWHEEL_FLUSH_QUEUE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define FLUSH_QUEUE_SIZES_COUNT 32u

@@ -12,7 +12,6 @@
 #ifndef CARTWHEEL_CLIENT_WINDOW_H
 #define CARTWHEEL_CLIENT_WINDOW_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

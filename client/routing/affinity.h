@@ -8,7 +8,6 @@
 #ifndef CARTWHEEL_CLIENT_AFFINITY_H
 #define CARTWHEEL_CLIENT_AFFINITY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

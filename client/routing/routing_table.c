@@ -13,7 +13,7 @@
 
 #define ROUTE_HASH "xxh3-64"
 
-_Static_assert(LIMIT_MEMBERS_COUNT < ROUTING_TABLE_NOBODY, "a node's index has 16 bits");
+static_assert (LIMIT_MEMBERS_COUNT < ROUTING_TABLE_NOBODY, "a node's index has 16 bits");
 
 /* ---- owners: an array with an array for each partition, of indexes into the nodes ---- */
 

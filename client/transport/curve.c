@@ -13,7 +13,7 @@
 
 enum { MORE = 1, COMMAND = 4, BOXED_COMMAND = 2 };
 
-_Static_assert(CW_KEY_BYTES == crypto_box_PUBLICKEYBYTES, "keys are Curve25519's");
+static_assert (CW_KEY_BYTES == crypto_box_PUBLICKEYBYTES, "keys are Curve25519's");
 
 /*  Writes a command's name: a length byte, then the letters, without a NUL. */
 static void s_name (uint8_t *command, const char *name, size_t size)

@@ -8,7 +8,6 @@
 #ifndef CARTWHEEL_CLIENT_OUTLIER_H
 #define CARTWHEEL_CLIENT_OUTLIER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -36,7 +36,7 @@ enum { MEMBERS_DATA = 2, MEMBERS_REVISIONS = 7, MEMBERS_PROPOSAL };
 #define MAX_NUMBERS_BYTES 64u /* of a sibling without the contents of its runs */
 #define MIN_SIBLING_BYTES 10u
 #define USUAL_MAX_BYTES (MAX_NUMBERS_BYTES + LIMIT_PUT_ID_BYTES + 2 * UINT8_MAX)
-_Static_assert(LIMIT_FIELD_BYTES >= UINT8_MAX, "a usual sibling is within the limits");
+static_assert (LIMIT_FIELD_BYTES >= UINT8_MAX, "a usual sibling is within the limits");
 
 /*  With these hints, a usual sibling is read almost without a jump. */
 #define LIKELY(condition) __builtin_expect ((condition), 1)

@@ -7,7 +7,7 @@
 
 #define PAIR_BYTES 16u
 #define KEPT_US 600000000u
-_Static_assert(KEPT_US > 10 * LIMIT_TIMEOUT_MS * 1000, "far longer than a client resends a write");
+static_assert (KEPT_US > 10 * LIMIT_TIMEOUT_MS * 1000, "far longer than a client resends a write");
 
 static size_t s_count (bytes_t list)
 {

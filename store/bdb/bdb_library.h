@@ -7,8 +7,6 @@
 #ifndef CARTWHEEL_BDB_LIBRARY_H
 #define CARTWHEEL_BDB_LIBRARY_H
 
-#include <stdbool.h>
-
 /*  Returns true if the library has the major and minor version of the header. Otherwise `why`
  *  (LIMIT_SENTENCE_BYTES) names both versions. Call it before any other use of the store. */
 bool bdb_library_fits (char *why);

@@ -1,8 +1,6 @@
 /*  settings_check.c - see settings_check.h. */
 #include "settings_check.h"
 
-#include <stdbool.h>
-
 #include "store/bdb/errors/diagnosis.h"
 #include "store/bdb/log/log_files.h"
 
@@ -11,10 +9,7 @@ typedef struct {
     const char *name;
 } flag_t;
 
-#define FLAG(name)  \
-    {               \
-        name, #name \
-    }
+#define FLAG(name) {name, #name}
 
 static const flag_t s_unsafe_flags[] = {
     FLAG (DB_NOLOCKING),        /* no mutexes at all */

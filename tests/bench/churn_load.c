@@ -28,22 +28,10 @@
 #define WORDS_BYTES 256u /* of a command without its value */
 
 /*  In a command, K stands for the key, V for the value, and S and M for the lifetime in s and ms. */
-#define SESSION                      \
-    {                                \
-        "SET K V EX S", "EXPIRE K S" \
-    }
-#define LOGOUT                                \
-    {                                         \
-        "SET K V EX S", "EXPIRE K S", "DEL K" \
-    }
-#define LIMIT                  \
-    {                          \
-        "INCR K", "EXPIRE K S" \
-    }
-#define LOCK                            \
-    {                                   \
-        "SET K holder NX PX M", "DEL K" \
-    }
+#define SESSION {"SET K V EX S", "EXPIRE K S"}
+#define LOGOUT {"SET K V EX S", "EXPIRE K S", "DEL K"}
+#define LIMIT {"INCR K", "EXPIRE K S"}
+#define LOCK {"SET K holder NX PX M", "DEL K"}
 
 typedef struct {
     const char *name;

@@ -206,7 +206,7 @@ static bool s_swapped (bytes_t body, varint_t *revision)
     revision->size = 0;
     while (at < end) {
         bool wanted = body.data[at++] == 3 << 3;
-        for (bool more = true; more && at<end; more = body.data[at++]> 127)
+        for (bool more = true; more && at < end; more = body.data[at++] > 127)
             if (wanted && revision->size < sizeof revision->data)
                 revision->data[revision->size++] = body.data[at];
     }

@@ -13,11 +13,11 @@
 
 void run_name (const load_t *load, char name[RUN_NAME_BYTES])
 {
-    static const char *const ASKS[] = {
-        [ASK_GET] = "get",    [ASK_PUT] = "put",       [ASK_MIX] = "mix",
-        [ASK_SWAP] = "swap",  [ASK_EXPIRE] = "expire", [ASK_SESSION] = "sessions",
-        [ASK_CART] = "carts", [ASK_LIMIT] = "limits",  [ASK_LOCK] = "locks",
-        [ASK_SHOP] = "shop"};
+    static const char *const ASKS[] = {[ASK_GET] = "get",       [ASK_PUT] = "put",
+                                       [ASK_MIX] = "mix",       [ASK_SWAP] = "swap",
+                                       [ASK_EXPIRE] = "expire", [ASK_SESSION] = "sessions",
+                                       [ASK_CART] = "carts",    [ASK_LIMIT] = "limits",
+                                       [ASK_LOCK] = "locks",    [ASK_SHOP] = "shop"};
     char size[24] = "", clients[24];
     if (load->bytes % 1024 == 0)
         snprintf (size, sizeof size, " %u KiB", load->bytes / 1024);

@@ -9,7 +9,6 @@
  */
 #include <db.h>
 #include <dlfcn.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -23,7 +22,7 @@ typedef int (cursor_fn) (DB *, DB_TXN *, DBC **, u_int32_t);
 /*  Those of Berkeley DB, which are the same for all databases. */
 static get_fn *_Atomic s_real_get;
 static cursor_fn *_Atomic s_real_cursor;
-static _Thread_local long s_owed_ns;
+static thread_local long s_owed_ns;
 
 static int s_get (DBC *self, DBT *key, DBT *value, u_int32_t flags)
 {

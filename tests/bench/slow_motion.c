@@ -37,7 +37,7 @@
     if (!found)                           \
         found = dlsym (RTLD_NEXT, #name); \
     void *address = found;                \
-    __typeof__ (name) *next;              \
+    typeof (name) *next;                  \
     memcpy (&next, &address, sizeof next)
 
 typedef struct {
@@ -92,7 +92,7 @@ static void s_sleep (int64_t ns)
 /*  For how long this thread has waited for a real core. */
 static int64_t s_waited_ns (void)
 {
-    static _Thread_local int file;
+    static thread_local int file;
     char text[80] = "";
     if (file == 0)
         file = open ("/proc/thread-self/schedstat", O_RDONLY | O_CLOEXEC);
@@ -104,7 +104,7 @@ static int64_t s_waited_ns (void)
  *  work on the machine matters little. */
 static void s_pay (void)
 {
-    static _Thread_local int64_t looked_ns, paid_ns, waited_ns, credit_ns;
+    static thread_local int64_t looked_ns, paid_ns, waited_ns, credit_ns;
     int64_t factor = s_knobs->factor;
     if (factor == 0 || s_real_ns (CLOCK_MONOTONIC) - looked_ns < GRAIN_NS / 4)
         return;

@@ -5,7 +5,6 @@
 #ifndef CARTWHEEL_BENCH_USAGE_H
 #define CARTWHEEL_BENCH_USAGE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>

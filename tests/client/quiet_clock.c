@@ -6,7 +6,6 @@
 #include <fcntl.h>
 #include <pthread.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -43,7 +42,7 @@ static bool s_is_awake (long thread)
 /*  Without a free descriptor or without /proc, all threads count as asleep. */
 static bool s_others_sleep (void)
 {
-    _Alignas(struct dirent64) char listing[LISTING_BYTES];
+    alignas (struct dirent64) char listing[LISTING_BYTES];
     int folder = open ("/proc/self/task", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (folder < 0)
         return true;

@@ -66,7 +66,7 @@ typedef struct {
 /*  Starts a server; STEPS (STEP_SILENT, STEP_OK) gives the steps. */
 server_t *server_new (const step_t *steps, size_t count);
 #define STEPS(...) \
-    (const step_t[]){__VA_ARGS__}, sizeof ((const step_t[]){__VA_ARGS__}) / sizeof (step_t)
+    (const step_t[]){__VA_ARGS__}, sizeof ((const step_t[]) {__VA_ARGS__}) / sizeof (step_t)
 
 /*  Ends the thread. The received requests can then be read. May be called twice. */
 void server_stop (server_t *self);

@@ -133,7 +133,7 @@ Test (client, sends_each_option_as_the_contract_names_it)
 
 /*  Programs of release 0.3.0 bring these structs along. */
 #if UINTPTR_MAX == UINT64_MAX
-_Static_assert(sizeof (cw_options_t) == 56 && sizeof (cw_result_t) == 56 &&
+static_assert (sizeof (cw_options_t) == 56 && sizeof (cw_result_t) == 56 &&
                    sizeof (cw_call_t) == 160 && sizeof (cw_traffic_t) == 56 &&
                    sizeof (cw_page_t) == 48 && sizeof (cw_reply_t) == 16 &&
                    sizeof (cw_certificate_t) == 64 && sizeof (cw_candidate_t) == 24 &&

@@ -71,7 +71,7 @@ class Install(harness.Case):
 
     def test_node(self):
         if not callers.has_node():
-            self.skipTest("there is no npm")
+            self.skipTest("there is no Node.js 26")
         for what in ("git+file://" + self.clone, os.path.join(self.clone, "client/node")):
             folder = self.empty()
             with open(os.path.join(folder, "package.json"), "w", encoding="utf-8") as file:

@@ -59,7 +59,7 @@ Test (short, a_set_in_doubt_reads_again_too_and_never_claims_that_nothing_was_st
 }
 
 /*  The structs of release 0.4.0 end with `field` or `fields`. */
-#define SIZE_TO(with, last) (offsetof (__typeof__ (with), last) + sizeof (__typeof__ ((with).last)))
+#define SIZE_TO(with, last) (offsetof (typeof (with), last) + sizeof (typeof ((with).last)))
 
 Test (short, nothing_is_read_behind_the_options_of_an_older_program)
 {

@@ -29,7 +29,7 @@ typedef struct {
 
 static inline settings_t drive_settings (uint32_t partitions, uint8_t n, uint8_t r, uint8_t w)
 {
-    return (settings_t){
+    return (settings_t) {
         .name = "node1",
         .zone = "here",
         .weight = 1,
@@ -85,14 +85,14 @@ static inline void drive_step (drive_t *self, event_t event)
 
 static inline void drive_kind (drive_t *self, event_kind_t kind)
 {
-    drive_step (self, (event_t){.kind = kind});
+    drive_step (self, (event_t) {.kind = kind});
 }
 
 /*  Hands over a message as if it came from a role of `node` (0: of this one). Takes it. */
 static inline void drive_message (drive_t *self, uint64_t node, role_id_t role, message_t *message)
 {
-    message->from = (address_t){.node = node, .role = role};
-    drive_step (self, (event_t){.kind = EVENT_MESSAGE, .message = message});
+    message->from = (address_t) {.node = node, .role = role};
+    drive_step (self, (event_t) {.kind = EVENT_MESSAGE, .message = message});
     message_destroy (&message);
 }
 
@@ -155,32 +155,32 @@ static inline message_t *drive_snapshot (const settings_t *settings, size_t coun
     message_t *message = message_new (MESSAGE_snapshot);
     snapshot_t *snapshot = &message->snapshot;
     size_t filled = count < settings->n ? count : settings->n;
-    snapshot->identity = (identity_t){.cluster = 99,
-                                      .cluster_name = bytes_copy ("demo", 4),
-                                      .node = 1,
-                                      .node_name = bytes_copy ("node1", 5),
-                                      .partitions = settings->partitions,
-                                      .n = settings->n};
+    snapshot->identity = (identity_t) {.cluster = 99,
+                                       .cluster_name = bytes_copy ("demo", 4),
+                                       .node = 1,
+                                       .node_name = bytes_copy ("node1", 5),
+                                       .partitions = settings->partitions,
+                                       .n = settings->n};
     snapshot->members.items = memory_new (count, sizeof (member_t));
     snapshot->members.count = count;
     for (size_t i = 0; i < count; i++) {
         char name[] = "node1";
         name[4] = (char) ('1' + i);
-        snapshot->members.items[i] = (member_t){.node = i + 1,
-                                                .name = bytes_copy (name, 5),
-                                                .weight = 1,
-                                                .state = MEMBER_UP,
-                                                .version = 1,
-                                                .reachable = true};
+        snapshot->members.items[i] = (member_t) {.node = i + 1,
+                                                 .name = bytes_copy (name, 5),
+                                                 .weight = 1,
+                                                 .state = MEMBER_UP,
+                                                 .version = 1,
+                                                 .reachable = true};
     }
     snapshot->slots.items = memory_new (settings->partitions * filled, sizeof (slot_t));
     for (uint32_t partition = 0; partition < settings->partitions; partition++)
         for (size_t slot = 0; slot < filled; slot++)
             snapshot->slots.items[snapshot->slots.count++] =
-                (slot_t){.partition = partition,
-                         .slot = (uint8_t) slot,
-                         .version = 1,
-                         .owner = (partition + slot) % count + 1};
+                (slot_t) {.partition = partition,
+                          .slot = (uint8_t) slot,
+                          .version = 1,
+                          .owner = (partition + slot) % count + 1};
     snapshot->version = ring_sum (snapshot);
     return message;
 }

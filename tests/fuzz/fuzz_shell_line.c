@@ -2,7 +2,6 @@
  *  backslashes. Quoted text comes back unchanged, and so does JSON without quotes around it.
  */
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

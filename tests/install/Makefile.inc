@@ -4,7 +4,7 @@ EXTRA_DIST += %D%/common %D%/core_only %D%/run %D%/steps %D%/two_commands
 
 # README's two commands, as a user with sudo.
 two_commands = $(SHELL_FOR_TESTS) $(srcdir)/%D%/two_commands
-suite.two_commands = $(two_commands) trixie ubuntu && $(two_commands) sid
+suite.two_commands = $(two_commands) trixie && $(two_commands) sid ubuntu
 suite.two_commands.needs =
 
 # The packages, and then the above. RELEASE=13 or RELEASE=trixie tests only the packages, on

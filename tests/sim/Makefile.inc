@@ -53,7 +53,7 @@ soak.all.needs = $(soak.sim.needs) $(soak.torture.needs) tests/durability/fail_p
 
 # Each deliberate mistake in broken/ must be caught by the checker that it names; BROKEN: those
 # alone.
-broken.sim = CC='$(CC) $(INSTRUMENT)' WHOLE='$(%C%_sim_OBJECTS) $(filter %.a,$(%C%_sim_LDADD))' \
+broken.sim = CC='$(CC) $(DIALECT) $(INSTRUMENT)' WHOLE='$(%C%_sim_OBJECTS) $(filter %.a,$(%C%_sim_LDADD))' \
 	INCLUDES='$(filter-out -I$(top_srcdir),$(AM_CPPFLAGS))' \
 	LIBS='$(filter-out %.a,$(%C%_sim_LDADD)) -lm -lpthread' $(SHELL_FOR_TESTS) $(srcdir)/%D%/broken.sh $(BROKEN)
 broken.sim.needs = %D%/sim$(EXEEXT)

@@ -29,7 +29,7 @@ compile () {
     local file
     mkdir -p "$2"
     while read -r file; do
-        $cc -std=c11 -D_GNU_SOURCE "${flags[@]}" -I "$1" "${includes[@]}" -c "$1/$file" -o "$2/${file//\//_}.o" || return 1
+        $cc -D_GNU_SOURCE "${flags[@]}" -I "$1" "${includes[@]}" -c "$1/$file" -o "$2/${file//\//_}.o" || return 1
     done < <(sed -n 's|^+++ b/\([^[:space:]]*\.c\).*|\1|p' "$3")
 }
 
@@ -60,7 +60,7 @@ try_unit () {
     for object in "$@"; do
         [[ $object == *main.o ]] || objects+=("$object")
     done
-    link "$program" -O0 -std=c11 -D_GNU_SOURCE -I "$root" -I "$root/tests/plain" "$root/$file" "${objects[@]}" ||
+    link "$program" -O0 -D_GNU_SOURCE -I "$root" -I "$root/tests/plain" "$root/$file" "${objects[@]}" ||
         { echo "FAILED $name: $file does not compile"; return 1; }
     if "$program" >/dev/null 2>&1; then
         echo "FAILED $name: $file did not catch it"

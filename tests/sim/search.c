@@ -33,7 +33,7 @@ typedef struct {
     uint64_t started; /* runs */
 } search_t;
 
-static _Noreturn void s_give_up (const char *call)
+[[noreturn]] static void s_give_up (const char *call)
 {
     fprintf (stderr, "sim: %s: %s\n", call, strerror (errno));
     exit (2);

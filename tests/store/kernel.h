@@ -2,7 +2,6 @@
 #ifndef CARTWHEEL_TEST_KERNEL_H
 #define CARTWHEEL_TEST_KERNEL_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 #include <time.h>
 

@@ -11,10 +11,7 @@
 #include "store/store.h"
 
 /*  A small cache evicts all the time, a large one never, and an automatic one has a thread. */
-#define PAUSES_CACHES                          \
-    {                                          \
-        1u << 20, 512u << 20, STORE_CACHE_AUTO \
-    }
+#define PAUSES_CACHES {1u << 20, 512u << 20, STORE_CACHE_AUTO}
 
 /*  Begins the pauses. The environment's SEED is added to the seed. */
 void pauses_begin (uint64_t seed);

@@ -7,7 +7,7 @@
 
 #define PAGE_BYTES_MAX 65536u
 
-typedef __typeof__ (checksum_bytes) checksum_fn;
+typedef typeof (checksum_bytes) checksum_fn;
 
 static checksum_fn *s_find (void *where)
 {

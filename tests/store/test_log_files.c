@@ -18,7 +18,7 @@ static atomic_size_t s_waits;   /* of it for the disk */
 static atomic_size_t s_pieces;  /* cut off old logs */
 static atomic_size_t s_largest; /* of them, in bytes */
 
-static _Thread_local bool s_still; /* no time passes for this thread */
+static thread_local bool s_still; /* no time passes for this thread */
 
 /*  In place of the kernel: a disk that is always idle, however busy the machine is. */
 static int s_clock_gettime (clockid_t clock, struct timespec *now)

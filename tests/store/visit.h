@@ -33,7 +33,7 @@ static inline void visit_fill (uint8_t *data, size_t size, uint64_t seed)
 static inline bytes_t visit_record (uint8_t *data, size_t size, uint64_t visit, visit_step_t step)
 {
     const size_t value_at = RECORD_HEADER_BYTES + 16, value_bytes = size - value_at;
-    record_head (&(stored_t){.flags = RECORD_TYPED}, data);
+    record_head (&(stored_t) {.flags = RECORD_TYPED}, data);
     visit_fill (data + RECORD_HEADER_BYTES, value_at - RECORD_HEADER_BYTES, step);
     data[RECORD_HEADER_BYTES] = 0x92; /* as in each object; other bytes are the store's tags */
     visit_fill (data + value_at, value_bytes, 2 * visit + (step == VISIT_DECIDED));

@@ -11,6 +11,6 @@ EXTRA_DIST += \
 # clang-tidy, and the house's own rules.
 tidy:
 	@cd $(srcdir) && CLANG_TIDY='$(CLANG_TIDY)' CLANG_FORMAT='$(CLANG_FORMAT)' \
-	    TIDY_FLAGS='-std=c11 -I. $(AM_CPPFLAGS) -DPACKAGE_VERSION="\"$(PACKAGE_VERSION)\""' \
+	    TIDY_FLAGS='-std=c23 -I. $(AM_CPPFLAGS) -DPACKAGE_VERSION="\"$(PACKAGE_VERSION)\""' \
 	    $(SHELL_FOR_TESTS) %D%/run
 .PHONY: tidy

@@ -8,7 +8,7 @@ EXTRA_DIST += %D%/broken \
 	%D%/words
 
 # The tests of imports, backups and batches must catch each deliberate mistake in broken/; BROKEN: those alone.
-broken.import = $(environment) COMPILE='$(CC) $(INSTRUMENT) -std=c11 -D_GNU_SOURCE $(MSGPACK_CFLAGS) $(LUA_CFLAGS)' \
+broken.import = $(environment) COMPILE='$(CC) $(INSTRUMENT) $(DIALECT) -D_GNU_SOURCE $(MSGPACK_CFLAGS) $(LUA_CFLAGS)' \
 	COMMAND='$(cartwheel_OBJECTS) $(cartwheel_LDADD) $(LIBS)' \
 	BACKUP='$(tests_tools_backup_unit_OBJECTS) $(tools_test_libraries) $(LIBS)' \
 	GATEWAY='$(tests_tools_gateways_redis_unit_LDFLAGS) $(tests_tools_gateways_redis_unit_OBJECTS) $(tools_test_libraries) $(LIBS)' \

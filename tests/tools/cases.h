@@ -19,7 +19,7 @@
 #define CASES_OUTCOME_BYTES 16384u
 #define COUNT_OF(table) (sizeof (table) / sizeof *(table))
 #define EACH_ROW(row, table) \
-    for (__typeof__ (&(table)[0]) row = (table); row < (table) + COUNT_OF (table); row++)
+    for (typeof (&(table)[0]) row = (table); row < (table) + COUNT_OF (table); row++)
 /*  The arguments of "%.*s" for bytes. */
 #define SHOWN(run) (int) (run).size, (run).size > 0 ? (const char *) (run).data : ""
 

@@ -14,6 +14,7 @@ MOCKS = {
 case $* in *install*) kind=install refusals=$INSTALLS ;; *) kind=update refusals=$UPDATES ;; esac
 [ "$(grep -c $kind calls)" -gt "$refusals" ] || { echo "$ERROR" >&2; exit 100; }""",
     "apt-cache": "echo known", "dpkg": 'echo "dpkg $*" >>calls', "dpkg-query": "exit 1", "id": "echo 0", "sleep": "",
+    "gcc": "echo $GCC", "node": "echo $NODE", "npm": "",
 }
 
 
@@ -24,6 +25,7 @@ class Install(unittest.TestCase):
         for name, text in MOCKS.items():
             (folder / name).write_text("#!/bin/sh\n" + text + "\n")
             (folder / name).chmod(0o755)
+        (folder / "calls").touch()
         done = subprocess.run(["bash", os.path.join(SOURCE, "tools/install"), *lists], cwd=folder, text=True, timeout=300, check=False,
                               env={"PATH": "%s:/usr/bin:/bin" % folder, "UPDATES": str(updates), "INSTALLS": str(installs), "ERROR": error, **more},
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
@@ -49,6 +51,17 @@ class Install(unittest.TestCase):
     def test_the_index_alone(self):
         status, _, calls = self.install("index", updates=1)
         self.assertEqual((status, [call.split()[-1] for call in calls]), (0, ["update"] * 2))
+
+    def test_a_compiler_comes_only_if_gcc_is_too_old(self):
+        for version, wanted in ("12", True), ("16.2.0", False):
+            status, said, calls = self.install("build", GCC=version)
+            self.assertEqual((status, "gcc-16" in calls[-1].split()), (0, wanted), said)
+
+    def test_an_old_node_is_refused(self):
+        status, said, calls = self.install("web", NODE="v18.20.4")
+        self.assertEqual((status, calls), (1, []))
+        self.assertIn("'web' needs Node.js 26", said)
+        self.assertEqual(self.install("web", NODE="v26.0.0")[0], 0)
 
     def test_a_cross_build_gets_foreign_libraries_and_native_programs(self):
         status, _, (added, _, installed) = self.install("build:arm64")

@@ -2,8 +2,6 @@
 #ifndef CARTWHEEL_INTERRUPT_H
 #define CARTWHEEL_INTERRUPT_H
 
-#include <stdbool.h>
-
 /*  Blocks the two signals, and `more` unless it is 0. Returns a descriptor that becomes readable
  *  when one arrives. The caller closes it. */
 int interrupt_open (int more);

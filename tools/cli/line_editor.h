@@ -5,8 +5,6 @@
 #ifndef CARTWHEEL_LINE_EDITOR_H
 #define CARTWHEEL_LINE_EDITOR_H
 
-#include <stdbool.h>
-
 typedef struct line_editor line_editor_t;
 
 /*  The words that begin with `prefix`, then NULL; or NULL for none. The editor frees them all.

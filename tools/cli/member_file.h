@@ -20,12 +20,10 @@
 #include "options.h"
 #include "store/folder_pin.h"
 
-#define MEMBER_FILE_OPTION                                                                \
-    {                                                                                     \
-        "--state", "FOLDER",                                                              \
-            "remember the members there, for the next start (default: $STATE_DIRECTORY)", \
-            .non_empty = true                                                             \
-    }
+#define MEMBER_FILE_OPTION                                                         \
+    {"--state", "FOLDER",                                                          \
+     "remember the members there, for the next start (default: $STATE_DIRECTORY)", \
+     .non_empty = true}
 
 /*  One thread at a time may use it. */
 typedef struct {

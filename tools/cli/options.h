@@ -11,7 +11,6 @@
 #ifndef CARTWHEEL_OPTIONS_H
 #define CARTWHEEL_OPTIONS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "client/cartwheel.h"
@@ -31,10 +30,8 @@ typedef struct {
 } option_t;
 
 /*  A command that lists this option fails over to learned members. No other command does. */
-#define OPTIONS_NO_DISCOVERY                                                       \
-    {                                                                              \
-        "--no-discovery", .help = "use only each --node, even if all of them fail" \
-    }
+#define OPTIONS_NO_DISCOVERY \
+    {"--no-discovery", .help = "use only each --node, even if all of them fail"}
 
 /*  The options of all commands. */
 extern const option_t options_common[];

@@ -12,7 +12,6 @@
 #ifndef CARTWHEEL_ATOMIC_FILE_H
 #define CARTWHEEL_ATOMIC_FILE_H
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <sys/types.h>
 

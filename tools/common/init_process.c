@@ -15,7 +15,7 @@ static void s_collect (pid_t child)
             _exit (WIFEXITED (status) ? WEXITSTATUS (status) : EXIT_SIGNALLED + WTERMSIG (status));
 }
 
-static _Noreturn void s_attend (pid_t child, const sigset_t *blocked)
+[[noreturn]] static void s_attend (pid_t child, const sigset_t *blocked)
 {
     for (;;) {
         siginfo_t info;

@@ -3,7 +3,6 @@
 #ifndef CARTWHEEL_PROGRESS_BAR_H
 #define CARTWHEEL_PROGRESS_BAR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

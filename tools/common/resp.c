@@ -2,6 +2,7 @@
 #include "resp.h"
 
 #include <stdarg.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <sys/time.h>
 
@@ -29,8 +30,8 @@ bool resp_read_integer (bytes_t word, int64_t *number)
         return false;
     for (size_t i = negative; i < word.size; i++) {
         int digit = word.data[i] - '0';
-        if (digit < 0 || digit > 9 || __builtin_mul_overflow (*number, 10, number) ||
-            __builtin_add_overflow (*number, negative ? -digit : digit, number))
+        if (digit < 0 || digit > 9 || ckd_mul (number, *number, 10) ||
+            ckd_add (number, *number, negative ? -digit : digit))
             return false;
     }
     return true;

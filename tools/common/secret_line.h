@@ -5,7 +5,6 @@
 #ifndef CARTWHEEL_SECRET_LINE_H
 #define CARTWHEEL_SECRET_LINE_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #define SECRET_LINE_MIN_CHARS 16u /* for a gateway, which does not limit the rate of guesses */

@@ -13,7 +13,6 @@
 #ifndef CARTWHEEL_TEXT_TIMESTAMP_H
 #define CARTWHEEL_TEXT_TIMESTAMP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 uint64_t timestamp_now_ms (void);

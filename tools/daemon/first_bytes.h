@@ -9,7 +9,6 @@
 #ifndef CARTWHEEL_FIRST_BYTES_H
 #define CARTWHEEL_FIRST_BYTES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

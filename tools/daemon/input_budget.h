@@ -15,7 +15,6 @@
 #ifndef CARTWHEEL_INPUT_BUDGET_H
 #define CARTWHEEL_INPUT_BUDGET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

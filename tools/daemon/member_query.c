@@ -122,9 +122,9 @@ member_query_t member_query (const config_t *config, const endpoint_t *host, int
               self.addresses_count == 0 ? "the name has no address"
               : config->secured ? "no answer; check that a node was started there with --listen "
                                   "and --secure, and that this is its secret"
-              : config->curve   ? "no answer; check that a node with CURVE serves clients there, "
-                                  "that both nodes have each other's certificate in security/nodes, "
-                                  "and that it has this node's in security/clients too"
+              : config->curve ? "no answer; check that a node with CURVE serves clients there, "
+                                "that both nodes have each other's certificate in security/nodes, "
+                                "and that it has this node's in security/clients too"
                               : "no answer; check that a node was started there with --listen, and "
                                 "whether it needs --secure or a certificate");
     size_t pair = 0,

@@ -14,7 +14,6 @@
 #ifndef CARTWHEEL_ADMISSION_H
 #define CARTWHEEL_ADMISSION_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

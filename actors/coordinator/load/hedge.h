@@ -8,7 +8,6 @@
 #ifndef CARTWHEEL_HEDGE_H
 #define CARTWHEEL_HEDGE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /*  Zeroed: nothing is known yet. */

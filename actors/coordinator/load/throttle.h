@@ -16,7 +16,6 @@
 #ifndef CARTWHEEL_THROTTLE_H
 #define CARTWHEEL_THROTTLE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define THROTTLE_BUCKETS 176u

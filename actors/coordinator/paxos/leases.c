@@ -11,8 +11,8 @@
 #define ASK_US 100000u     /* An ask is repeated at this interval. */
 #define SILENCE_US 400000u /* After this time without an answer, the next owner is the keeper. */
 #define DEFER_US 5000u
-_Static_assert(2 * ASK_US < LEASE_US, "a lost grant is repeated before its turn lapses");
-_Static_assert(3 * ASK_US < SILENCE_US && SILENCE_US < LEASE_WAITER_US,
+static_assert (2 * ASK_US < LEASE_US, "a lost grant is repeated before its turn lapses");
+static_assert (3 * ASK_US < SILENCE_US && SILENCE_US < LEASE_WAITER_US,
                "lost asks cost a waiter neither its keeper nor its place");
 
 void leases_read (operation_t *operation, const request_t *request)

@@ -8,7 +8,6 @@
 #ifndef CARTWHEEL_BACKPRESSURE_H
 #define CARTWHEEL_BACKPRESSURE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

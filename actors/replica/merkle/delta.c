@@ -7,7 +7,7 @@
 /* The bits of a delta's first number, which says what follows. */
 enum { BIT_HASH, BIT_COUNTS, BIT_DUE = BIT_COUNTS + DELTA_COUNTS };
 enum { BIT_EMPTIED = BIT_DUE + DUE_KINDS, BITS };
-_Static_assert(BITS == 13, "other fields need another SUMMARY_FORMAT");
+static_assert (BITS == 13, "other fields need another SUMMARY_FORMAT");
 
 #define NUMBER_BYTES_MAX 10u
 

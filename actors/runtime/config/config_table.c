@@ -12,11 +12,8 @@
 #define DAY_S ((uint64_t) 86400)
 
 #define FIELD(field) .offset = offsetof (config_t, field), .size = sizeof (((config_t *) 0)->field)
-#define ROW(the_section, the_name, the_kind, field, ...)                                   \
-    {                                                                                      \
-        .section = the_section, .name = the_name, .kind = VALUE_##the_kind, FIELD (field), \
-        __VA_ARGS__                                                                        \
-    }
+#define ROW(the_section, the_name, the_kind, field, ...) \
+    {.section = the_section, .name = the_name, .kind = VALUE_##the_kind, FIELD (field), __VA_ARGS__}
 
 /* clang-format off */
 static const config_table_row_t s_rows[] = {
@@ -101,8 +98,8 @@ static const char *const s_sections[] = {"node",   "listen",   "advertise", "clu
 #define ROWS (sizeof s_rows / sizeof *s_rows)
 #define SECTIONS (sizeof s_sections / sizeof *s_sections)
 
-_Static_assert(ROWS <= CONFIG_TABLE_ROWS_MAXIMUM, "raise CONFIG_TABLE_ROWS_MAXIMUM");
-_Static_assert(SECTIONS <= CONFIG_TABLE_SECTIONS_MAXIMUM, "raise CONFIG_TABLE_SECTIONS_MAXIMUM");
+static_assert (ROWS <= CONFIG_TABLE_ROWS_MAXIMUM, "raise CONFIG_TABLE_ROWS_MAXIMUM");
+static_assert (SECTIONS <= CONFIG_TABLE_SECTIONS_MAXIMUM, "raise CONFIG_TABLE_SECTIONS_MAXIMUM");
 
 size_t config_table_rows (void)
 {

@@ -14,7 +14,6 @@
 
 #include "messages/limits.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define ZPL_MISTAKES_COUNT 4u

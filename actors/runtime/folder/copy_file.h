@@ -8,8 +8,6 @@
 #ifndef CARTWHEEL_COPY_FILE_H
 #define CARTWHEEL_COPY_FILE_H
 
-#include <stdbool.h>
-
 /*  Sets `copy` if the folder has the file, or is a backup. Call it before the store is opened,
  *  which forgets the latter. Returns 0, or -1 with a sentence in `why` (LIMIT_SENTENCE_BYTES). */
 int copy_file_check (const char *folder, bool *copy, char *why);

@@ -193,7 +193,7 @@ static bool s_is_backed_up (client_socket_t *self, event_t *event)
 /*  Turns the event into the first request of its bundle, or refuses the whole bundle. */
 static void s_open_bundle (client_socket_t *self, event_t *event)
 {
-    _Static_assert(BUNDLE_REQUESTS_COUNT == 64, "the sentence names the limit");
+    static_assert (BUNDLE_REQUESTS_COUNT == 64, "the sentence names the limit");
     size_t count = bundle_count (s_view (&self->body));
     if (count == 0 || count > BUNDLE_REQUESTS_COUNT) {
         event->kind = EVENT_GARBAGE;

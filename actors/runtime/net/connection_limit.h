@@ -36,7 +36,7 @@ typedef struct connection_limits {
     input_hooks_t input;   /* constant */
 } connection_limits_t;
 
-#define CONNECTION_LIMITS_NONE ((connection_limits_t){.mutex = PTHREAD_MUTEX_INITIALIZER})
+#define CONNECTION_LIMITS_NONE ((connection_limits_t) {.mutex = PTHREAD_MUTEX_INITIALIZER})
 
 /*  Peers may use descriptors that clients may not, so a crowd of clients keeps no peer out. */
 typedef enum {

@@ -11,7 +11,6 @@
 #ifndef CARTWHEEL_DROP_COUNTERS_H
 #define CARTWHEEL_DROP_COUNTERS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

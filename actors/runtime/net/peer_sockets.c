@@ -9,7 +9,7 @@
 #include "fragments.h"
 #include "poll.h"
 
-_Static_assert(LIMIT_IDLE_REQUESTS_US > LIMIT_TIMEOUT_MS * 1000,
+static_assert (LIMIT_IDLE_REQUESTS_US > LIMIT_TIMEOUT_MS * 1000,
                "no connection closes while a request waits for its answer");
 
 #define RECONNECT_MS 100

@@ -9,7 +9,6 @@
 #ifndef CARTWHEEL_SCHEDULING_H
 #define CARTWHEEL_SCHEDULING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

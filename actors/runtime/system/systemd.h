@@ -6,8 +6,6 @@
 #ifndef CARTWHEEL_SYSTEMD_H
 #define CARTWHEEL_SYSTEMD_H
 
-#include <stdbool.h>
-
 /*  Whether systemd wants notifications. */
 bool systemd_listens (void);
 /*  Whether systemd kills this process if WATCHDOG=1 does not come in time. */

@@ -3,7 +3,6 @@
 #define CARTWHEEL_DIAGNOSIS_H
 
 #include <db.h>
-#include <stdbool.h>
 
 /* Phrases of recovery_check.c, which stand in the place of Berkeley DB's message. */
 #define DIAGNOSIS_MISSING "is missing"

@@ -9,7 +9,7 @@
 #define FAR_OFFSET ((off_t) 1 << 62) /* behind the end of any file */
 
 /*  Berkeley DB passes only a descriptor or a path to vfs.c, so the thread identifies the store. */
-static _Thread_local io_error_t *s_bound;
+static thread_local io_error_t *s_bound;
 
 io_error_t *io_error_bind (io_error_t *io_error)
 {

@@ -8,7 +8,6 @@
 #ifndef CARTWHEEL_IO_ERROR_H
 #define CARTWHEEL_IO_ERROR_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 /*  The first errno of one store, or 0. */

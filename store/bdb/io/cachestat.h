@@ -6,7 +6,6 @@
 #ifndef CARTWHEEL_CACHESTAT_H
 #define CARTWHEEL_CACHESTAT_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 /*  Returns true if those bytes are in memory, or their read is under way. Returns false also if the

@@ -98,7 +98,7 @@ struct readers {
 };
 
 /*  Berkeley DB passes only a descriptor to vfs.c, so the thread identifies the probe. */
-static _Thread_local readers_t *s_probing;
+static thread_local readers_t *s_probing;
 
 static void s_push (jobs_t *jobs, job_t *job)
 {

@@ -17,7 +17,6 @@
 #define CARTWHEEL_READERS_H
 
 #include <errno.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

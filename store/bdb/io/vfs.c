@@ -6,7 +6,6 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
@@ -28,8 +27,8 @@
  *  have no state. */
 #define UNSYNCED_BIT S_ISVTX
 
-static _Thread_local unsigned s_pages_read;
-static _Thread_local uint64_t s_synced_us;
+static thread_local unsigned s_pages_read;
+static thread_local uint64_t s_synced_us;
 
 static bool s_is_log (const char *path)
 {

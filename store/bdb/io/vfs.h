@@ -11,7 +11,6 @@
 #ifndef CARTWHEEL_VFS_H
 #define CARTWHEEL_VFS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /*  Installs the functions for the whole process. While `recovering`, pages that were never written

@@ -38,7 +38,7 @@
 
 /*  This thread's running checkpoint. `pause_us` distinguishes the pauses between slices from
  *  Berkeley DB's other pauses, in which it holds locks. */
-static _Thread_local struct {
+static thread_local struct {
     checkpoint_t *checkpoint;
     unsigned long pause_us;
     uint32_t slice_pages; /* of the next slice */

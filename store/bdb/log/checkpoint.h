@@ -17,7 +17,6 @@
 
 #include <db.h>
 #include <pthread.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

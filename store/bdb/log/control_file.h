@@ -11,7 +11,6 @@
 #ifndef CARTWHEEL_CONTROL_FILE_H
 #define CARTWHEEL_CONTROL_FILE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define CONTROL_FILE_NAME "flushed"
@@ -31,7 +30,7 @@ static inline uint64_t lsn_to_number (lsn_t lsn)
 
 static inline lsn_t lsn_from_number (uint64_t number)
 {
-    return (lsn_t){(uint32_t) (number >> 32), (uint32_t) number};
+    return (lsn_t) {(uint32_t) (number >> 32), (uint32_t) number};
 }
 
 typedef struct {

@@ -16,7 +16,7 @@
 /* Of one write. A larger one can get a large folio, which each small flush would write whole. */
 #define BLOCK_BYTES 4096
 
-_Static_assert(LOG_FILES_BYTES % LOG_AHEAD_BYTES == 0, "no stretch passes the end of a file");
+static_assert (LOG_FILES_BYTES % LOG_AHEAD_BYTES == 0, "no stretch passes the end of a file");
 
 bool log_ahead_is_due (off_t end, size_t size)
 {

@@ -10,7 +10,6 @@
 #define CARTWHEEL_LOG_AHEAD_H
 
 #include <db.h>
-#include <stdbool.h>
 #include <sys/types.h>
 
 #define LOG_AHEAD_BYTES ((off_t) 512 * 1024) /* of a stretch */

@@ -8,7 +8,6 @@
 #define CARTWHEEL_LOG_FILES_H
 
 #include <db.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "control_file.h"

@@ -41,9 +41,9 @@ static inline uint32_t log_record_size (const uint8_t *record, size_t room)
 static inline lsn_t log_record_redo (const uint8_t *record)
 {
     if (log_record_word (record + AT_TYPE) != TYPE_CHECKPOINT)
-        return (lsn_t){0, 0};
-    return (lsn_t){log_record_word (record + AT_REDO),
-                   log_record_word (record + AT_REDO + sizeof (uint32_t))};
+        return (lsn_t) {0, 0};
+    return (lsn_t) {log_record_word (record + AT_REDO),
+                    log_record_word (record + AT_REDO + sizeof (uint32_t))};
 }
 
 /*  The offset of the file's id, if the record opens the file of this name; else 0. Each checkpoint

@@ -15,6 +15,6 @@
 #define CHECKSUM_SYMBOL "__ham_func4"
 
 /*  `database` is not used. */
-uint32_t checksum_bytes (void *database, const void *data, uint32_t size) __asm__(CHECKSUM_SYMBOL);
+uint32_t checksum_bytes (void *database, const void *data, uint32_t size) __asm__ (CHECKSUM_SYMBOL);
 
 #endif

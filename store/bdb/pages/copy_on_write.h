@@ -7,8 +7,6 @@
 #ifndef CARTWHEEL_COPY_ON_WRITE_H
 #define CARTWHEEL_COPY_ON_WRITE_H
 
-#include <stdbool.h>
-
 /*  Turns copy-on-write off for the future files of a folder on btrfs. Elsewhere it does nothing. */
 void copy_on_write_disable (const char *folder);
 

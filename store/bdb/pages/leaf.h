@@ -5,7 +5,6 @@
 #ifndef CARTWHEEL_LEAF_H
 #define CARTWHEEL_LEAF_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define LEAF_HEADER_BYTES 32u

@@ -32,10 +32,10 @@ static inline DBT room_empty (room_t *room, size_t min)
 {
     if (room->capacity < min || room->capacity > ROOM_BYTES_KEPT) {
         free (room->data);
-        *room = (room_t){0};
+        *room = (room_t) {0};
         room_grow (room, min);
     }
-    return (DBT){.data = room->data, .ulen = (uint32_t) room->capacity, .flags = DB_DBT_USERMEM};
+    return (DBT) {.data = room->data, .ulen = (uint32_t) room->capacity, .flags = DB_DBT_USERMEM};
 }
 
 static inline bytes_t room_view (const room_t *room)

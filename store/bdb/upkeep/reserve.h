@@ -14,7 +14,6 @@
 #ifndef CARTWHEEL_RESERVE_H
 #define CARTWHEEL_RESERVE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define RESERVE_PAGES_SHARE 5u

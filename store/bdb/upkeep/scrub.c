@@ -116,7 +116,7 @@ static void s_start (scrub_t *self)
 /*  In 5.3, DB_MPOOLFILE->get drops the flag DB_MPOOL_DIRTY. The library exports this function,
  *  which its B-trees use, but db.h does not declare it. */
 int scrub_dirty (DB_MPOOLFILE *pages, void *page_p, void *thread, DB_TXN *transaction,
-                 DB_CACHE_PRIORITY priority, uint32_t flags) __asm__("__memp_dirty");
+                 DB_CACHE_PRIORITY priority, uint32_t flags) __asm__ ("__memp_dirty");
 
 /*  Makes a page dirty, so that it is written again from memory. It skips a page beyond the end of
  *  the database. Returns 0 or an error. */

@@ -87,7 +87,7 @@ static inline message_t *rig_roots (rig_t *rig, uint64_t node, const roots_t *ro
     list->items = memory_new (roots->ids.count, sizeof *list->items);
     list->count = roots->ids.count;
     for (size_t i = 0; i < list->count; i++)
-        list->items[i] = (root_t){
+        list->items[i] = (root_t) {
             .served = rig_owns (rig, node, roots->ids.items[i]),
             .hash = merkle_hash (&rig->nodes[node].merkle, roots->ids.items[i].partition, 0, 0)};
     return reply;
@@ -143,7 +143,7 @@ static inline message_t *rig_leaves (rig_t *rig, uint64_t node, const leaves_t *
                 merkle_node (partitions, fake->merkle.depth, item->hash) != leaf)
                 break;
             reply->entries.items[reply->entries.count++] =
-                (leaf_entry_t){.key_hash = item->hash, .hash = hash_bytes (item->state)};
+                (leaf_entry_t) {.key_hash = item->hash, .hash = hash_bytes (item->state)};
         }
     }
     return message;
@@ -172,8 +172,8 @@ static inline message_t *rig_fetch (rig_t *rig, uint64_t node, const fetch_t *fe
              i++) {
             const item_t *item = &fake->items[i];
             reply->copies.items[reply->copies.count++] =
-                (key_state_t){.key = bytes_copy (item->key.data, item->key.size),
-                              .state = bytes_copy (item->state.data, item->state.size)};
+                (key_state_t) {.key = bytes_copy (item->key.data, item->key.size),
+                               .state = bytes_copy (item->state.data, item->state.size)};
             bytes += item->state.size;
         }
     }
@@ -185,7 +185,8 @@ static inline message_t *rig_replicate (rig_t *rig, uint64_t node, const message
     const replicate_t *replicate = &message->replicate;
     message_t *reply = message_new (MESSAGE_replicate_reply);
     uint32_t partition = ring_partition (rig->settings.partitions, hash_bytes (replicate->key));
-    bool owned = rig_owns (rig, node, (slot_id_t){.partition = partition, .slot = replicate->slot});
+    bool owned =
+        rig_owns (rig, node, (slot_id_t) {.partition = partition, .slot = replicate->slot});
     bool stamped = node == 1 || replicate->stamp.nonce == rig->nonces[node];
     cr_assert_eq (replicate->versions.count, 0, "it is not counted in a quorum");
     if (node != 1 && replicate->stamp.clock_ms < rig->stamps_min_ms)
@@ -267,7 +268,7 @@ static inline void rig_post (rig_t *rig, effect_t *effect)
             rig->head = 0;
         }
         cr_assert_lt (rig->tail, RIG_QUEUE);
-        rig->queue[rig->tail++] = (posted_t){.to = node, .message = effect->message};
+        rig->queue[rig->tail++] = (posted_t) {.to = node, .message = effect->message};
         effect->message = NULL;
     } else if (message->type == MESSAGE_slot_rebuilt) {
         rig->rebuilt.items =
@@ -383,11 +384,11 @@ static inline void rig_peers (rig_t *rig)
     rig->stamp_ms = rig->drive.now_us / 1000;
     for (uint64_t node = 2; node < RIG_NODES; node++)
         peers->items[peers->count++] =
-            (peer_status_t){.node = node,
-                            .rtt_us = rig->distances_us[node],
-                            .refuses = rig->refuses[node],
-                            .reachable = rig->reachable >> node & 1,
-                            .stamp = {.nonce = rig->nonces[node], .clock_ms = rig->stamp_ms}};
+            (peer_status_t) {.node = node,
+                             .rtt_us = rig->distances_us[node],
+                             .refuses = rig->refuses[node],
+                             .reachable = rig->reachable >> node & 1,
+                             .stamp = {.nonce = rig->nonces[node], .clock_ms = rig->stamp_ms}};
     drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
     rig_collect (rig);
     rig_settle (rig);

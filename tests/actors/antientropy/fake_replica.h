@@ -114,7 +114,7 @@ static inline void fake_set (fake_t *self, bytes_t key, bytes_t state)
         memmove (self->items + at + 1, self->items + at, (self->count - at) * sizeof *self->items);
         self->count++;
         self->items[at] =
-            (item_t){.key = bytes_copy (key.data, key.size), .hash = hash_bytes (key)};
+            (item_t) {.key = bytes_copy (key.data, key.size), .hash = hash_bytes (key)};
     }
     self->items[at].state = state;
     fake_toggle (self, &self->items[at]);
@@ -177,9 +177,9 @@ static inline void fake_fill (fake_t *self, unsigned count)
     for (unsigned i = 0; i < count; i++) {
         char text[32];
         bytes_t key = fake_key (i, text);
-        self->items[i] = (item_t){.key = bytes_copy (key.data, key.size),
-                                  .hash = hash_bytes (key),
-                                  .state = fake_state (i, 1)};
+        self->items[i] = (item_t) {.key = bytes_copy (key.data, key.size),
+                                   .hash = hash_bytes (key),
+                                   .state = fake_state (i, 1)};
         fake_toggle (self, &self->items[i]);
     }
     qsort (self->items, count, sizeof *self->items, fake_by_hash);

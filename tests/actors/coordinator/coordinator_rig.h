@@ -81,10 +81,10 @@ static inline void rig_peers_with (rig_t *rig, size_t members, unsigned unreacha
     peers->items = memory_new (members, sizeof (peer_status_t));
     for (uint64_t node = 2; node <= members; node++)
         peers->items[peers->count++] =
-            (peer_status_t){.node = node,
-                            .reachable = !(unreachable >> node & 1),
-                            .stamp = {.nonce = 1000 + node, .clock_ms = clock_ms},
-                            .capabilities = capabilities};
+            (peer_status_t) {.node = node,
+                             .reachable = !(unreachable >> node & 1),
+                             .stamp = {.nonce = 1000 + node, .clock_ms = clock_ms},
+                             .capabilities = capabilities};
     drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
 }
 
@@ -107,7 +107,7 @@ static inline void rig_open_with (rig_t *rig, const settings_t *settings, size_t
     memset (rig, 0, sizeof *rig);
     rig->settings = *settings;
     for (uint8_t slot = 0; slot < LIMIT_N; slot++)
-        rig->slots[slot] = (slot_t){.slot = slot, .version = 1, .owner = slot + 1u};
+        rig->slots[slot] = (slot_t) {.slot = slot, .version = 1, .owner = slot + 1u};
     drive_open (&rig->drive, &coordinator_role, &rig->settings, NULL, 1);
     drive_kind (&rig->drive, EVENT_START);
     rig_note (rig);
@@ -169,7 +169,7 @@ static inline void rig_ask (rig_t *rig, const request_t *request)
     cr_assert_eq (codec_encode (&request_schema, request, &buffer), 0);
     bytes_t frame = buffer_share (&buffer, 0);
     drive_step (&rig->drive,
-                (event_t){.kind = EVENT_REQUEST, .client = bytes_text (CLIENT), .frame = frame});
+                (event_t) {.kind = EVENT_REQUEST, .client = bytes_text (CLIENT), .frame = frame});
     bytes_clear (&frame);
     buffer_clear (&buffer);
     rig_note (rig);
@@ -224,7 +224,7 @@ static inline bytes_t rig_blob (const uint64_t *actors, size_t count)
     object_t object;
     cr_assert_eq (object_decode (state, &object), 0);
     bytes_t blob =
-        context_seal (&object.context, hash_bytes (bytes_text (KEY)), (seen_times_t){.hlc = 7});
+        context_seal (&object.context, hash_bytes (bytes_text (KEY)), (seen_times_t) {.hlc = 7});
     object_clear (&object);
     bytes_clear (&state);
     return blob;
@@ -234,7 +234,7 @@ static inline bytes_t rig_blob (const uint64_t *actors, size_t count)
 static inline void rig_pong (rig_t *rig, uint64_t node, uint64_t sent_us, uint64_t held)
 {
     message_t *message = message_new (MESSAGE_roots_reply);
-    message->roots_reply = (roots_reply_t){.request = sent_us, .held = held};
+    message->roots_reply = (roots_reply_t) {.request = sent_us, .held = held};
     drive_message (&rig->drive, node == 1 ? 0 : node, ROLE_REPLICA, message);
 }
 
@@ -275,7 +275,7 @@ static inline void rig_fail_bypasses (rig_t *rig)
     for (size_t i = 0; i < count; i++) {
         const effect_t *effect = drive_sent (&rig->drive, MESSAGE_bypass, i);
         asked[i] = effect->message->bypass;
-        asked[i].body = (bytes_t){0};
+        asked[i].body = (bytes_t) {0};
         relays[i] = effect->to.node;
     }
     for (size_t i = 0; i < count && !rig_answered (rig); i++) {

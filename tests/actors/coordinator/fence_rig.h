@@ -69,7 +69,7 @@ static inline void fence_shown (rig_t *rig, message_type_t type)
 
 static inline bytes_t fence_milk (void)
 {
-    return drive_state ((uint64_t[]){10}, 1, bytes_text ("milk"));
+    return drive_state ((uint64_t[]) {10}, 1, bytes_text ("milk"));
 }
 
 /*  A get whose first owners asked are these; one in ten asks all. */

@@ -66,7 +66,7 @@ static inline void put_refuse (rig_t *rig, uint64_t node, status_t status)
 /*  The nodes that were sent the state. */
 static inline unsigned put_spread (rig_t *rig)
 {
-    bytes_t state = drive_state ((uint64_t[]){10}, 1, bytes_text ("milk"));
+    bytes_t state = drive_state ((uint64_t[]) {10}, 1, bytes_text ("milk"));
     for (size_t i = 0; i < drive_sent_count (&rig->drive, MESSAGE_replicate); i++) {
         const replicate_t *sent =
             &drive_sent (&rig->drive, MESSAGE_replicate, i)->message->replicate;
@@ -85,7 +85,7 @@ static inline void put_written (rig_t *rig, uint32_t acks)
     cr_assert (HAS (write_reply, &written, acks));
     cr_assert_eq (written.acks, acks);
     context_t context = rig_context (written.context);
-    cr_assert (context_covers (&context, (dot_t){.actor = 10, .counter = 1}));
+    cr_assert (context_covers (&context, (dot_t) {.actor = 10, .counter = 1}));
     context_clear (&context);
     codec_clear (&write_reply_schema, &written);
 }

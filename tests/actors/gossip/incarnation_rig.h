@@ -48,7 +48,7 @@ static inline slot_t rig_slot (const mesh_t *mesh, size_t viewer, uint64_t owner
         if (ring->slots.items[i].owner == owner)
             return ring->slots.items[i];
     cr_assert_fail ("it owns no slot");
-    return (slot_t){0};
+    return (slot_t) {0};
 }
 
 static inline slot_t rig_same_slot (const mesh_t *mesh, size_t viewer, slot_t wanted)
@@ -58,13 +58,13 @@ static inline slot_t rig_same_slot (const mesh_t *mesh, size_t viewer, slot_t wa
         if (ring->slots.items[i].partition == wanted.partition &&
             ring->slots.items[i].slot == wanted.slot)
             return ring->slots.items[i];
-    return (slot_t){0};
+    return (slot_t) {0};
 }
 
 static inline void rig_rebuilt (mesh_t *mesh, size_t node, slot_t slot, uint64_t version)
 {
     message_t *rebuilt = message_new (MESSAGE_slot_rebuilt);
-    rebuilt->slot_rebuilt.id = (slot_id_t){.partition = slot.partition, .slot = slot.slot};
+    rebuilt->slot_rebuilt.id = (slot_id_t) {.partition = slot.partition, .slot = slot.slot};
     rebuilt->slot_rebuilt.version = version;
     mesh_tell (mesh, node, ROLE_ANTIENTROPY, rebuilt);
     mesh_run (mesh, 50 * MS);
@@ -73,7 +73,7 @@ static inline void rig_rebuilt (mesh_t *mesh, size_t node, slot_t slot, uint64_t
 static inline void rig_doubt (mesh_t *mesh, size_t node, slot_t slot, uint64_t version)
 {
     message_t *doubt = message_new (MESSAGE_slot_damaged);
-    doubt->slot_damaged.id = (slot_id_t){.partition = slot.partition, .slot = slot.slot};
+    doubt->slot_damaged.id = (slot_id_t) {.partition = slot.partition, .slot = slot.slot};
     doubt->slot_damaged.version = version;
     mesh_tell (mesh, node, ROLE_REPLICA, doubt);
     mesh_run (mesh, 50 * MS);

@@ -177,11 +177,11 @@ static inline void mesh_post (mesh_t *self, letter_t letter)
 static inline void mesh_post_here (mesh_t *self, mesh_node_t *node, role_id_t from,
                                    message_t *message)
 {
-    message->from = (address_t){.role = from};
-    mesh_post (self, (letter_t){.at_us = self->now_us + 100,
-                                .to = node->index,
-                                .life = node->life,
-                                .message = message});
+    message->from = (address_t) {.role = from};
+    mesh_post (self, (letter_t) {.at_us = self->now_us + 100,
+                                 .to = node->index,
+                                 .life = node->life,
+                                 .message = message});
 }
 
 static inline mesh_node_t *mesh_at (mesh_t *self, bytes_t endpoint)
@@ -230,17 +230,17 @@ static inline void mesh_send (mesh_t *self, mesh_node_t *from, effect_t *effect)
         return;
     const identity_t *identity = from->ring != NULL ? &from->ring->snapshot.identity : NULL;
     effect->message->from =
-        (address_t){.node = identity != NULL ? identity->node : 0, .role = ROLE_GOSSIP};
-    effect->message->origin = (origin_t){.cluster = identity != NULL ? identity->cluster : 0,
-                                         .nonce = from->nonce,
-                                         .clock_ms = self->now_us / 1000};
+        (address_t) {.node = identity != NULL ? identity->node : 0, .role = ROLE_GOSSIP};
+    effect->message->origin = (origin_t) {.cluster = identity != NULL ? identity->cluster : 0,
+                                          .nonce = from->nonce,
+                                          .clock_ms = self->now_us / 1000};
     buffer_t buffer;
     buffer_init (&buffer, LIMIT_GOSSIP_FRAME_BYTES);
     cr_assert_eq (message_encode (effect->message, ROLE_GOSSIP, &buffer), 0, "%s cannot be encoded",
                   message_schema (effect->message->type)->name);
     mesh_post (
         self,
-        (letter_t){.at_us = self->now_us + MS, .to = to->index, .frame = buffer_take (&buffer)});
+        (letter_t) {.at_us = self->now_us + MS, .to = to->index, .frame = buffer_take (&buffer)});
 }
 
 /* ---- the toy replica ---- */
@@ -287,7 +287,7 @@ static inline void mesh_persist (mesh_t *self, mesh_node_t *node, const persist_
     uint64_t former = node->folder.identity.cluster;
     if (persist->identity.cluster != 0 && former != 0 && former != persist->identity.cluster) {
         codec_clear (&load_rows_reply_schema, &node->folder); /* its keys stay */
-        node->folder = (load_rows_reply_t){0};
+        node->folder = (load_rows_reply_t) {0};
     }
     if (!persist->dissolve && persist->identity.node != 0) {
         codec_clear (&identity_schema, &node->folder.identity);
@@ -427,21 +427,21 @@ static inline void mesh_start (mesh_t *self, size_t index)
                      .data_aside = node->asides > 0,
                      .unclean = node->unclean};
     rng_seed (&setup.rng, 1000 + self->nonces);
-    node->drive = (drive_t){.role = &gossip_role, .core = gossip_role.create (&setup)};
+    node->drive = (drive_t) {.role = &gossip_role, .core = gossip_role.create (&setup)};
     effects_init (&node->drive.effects);
     node->nonce = setup.nonce;
     node->up = true;
     node->halted[0] = 0;
     node->enters = -1;
-    mesh_step (self, node, (event_t){.kind = EVENT_START});
+    mesh_step (self, node, (event_t) {.kind = EVENT_START});
     mesh_post_here (self, node, ROLE_COORDINATOR, message_new (MESSAGE_path_report));
 }
 
 /*  Gives a message of a role here to gossip, which takes it. */
 static inline void mesh_tell (mesh_t *self, size_t index, role_id_t from, message_t *message)
 {
-    message->from = (address_t){.role = from};
-    mesh_step (self, &self->nodes[index], (event_t){.kind = EVENT_MESSAGE, .message = message});
+    message->from = (address_t) {.role = from};
+    mesh_step (self, &self->nodes[index], (event_t) {.kind = EVENT_MESSAGE, .message = message});
     message_destroy (&message);
 }
 
@@ -458,7 +458,7 @@ static inline void mesh_deliver (mesh_t *self, letter_t letter)
             letter.message->rows.slots.count = 0;
     }
     if (node->up && letter.life == node->life)
-        mesh_step (self, node, (event_t){.kind = EVENT_MESSAGE, .message = letter.message});
+        mesh_step (self, node, (event_t) {.kind = EVENT_MESSAGE, .message = letter.message});
     message_destroy (&letter.message);
 }
 
@@ -489,7 +489,7 @@ static inline void mesh_run (mesh_t *self, uint64_t us)
             break;
         self->now_us = at_us > self->now_us ? at_us : self->now_us;
         if (waker != NULL) {
-            mesh_step (self, waker, (event_t){.kind = EVENT_TICK});
+            mesh_step (self, waker, (event_t) {.kind = EVENT_TICK});
             continue;
         }
         letter_t letter = self->letters[next];

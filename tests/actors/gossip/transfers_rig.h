@@ -87,7 +87,7 @@ static inline member_state_t rig_state (const rig_t *rig, size_t viewer, size_t 
 static inline void rig_tell (rig_t *rig, size_t node, const slot_t *row)
 {
     message_t *rebuilt = message_new (MESSAGE_slot_rebuilt);
-    rebuilt->slot_rebuilt.id = (slot_id_t){.partition = row->partition, .slot = row->slot};
+    rebuilt->slot_rebuilt.id = (slot_id_t) {.partition = row->partition, .slot = row->slot};
     rebuilt->slot_rebuilt.version = row->version;
     mesh_tell (&rig->mesh, node, ROLE_ANTIENTROPY, rebuilt);
 }

@@ -70,10 +70,10 @@ static inline message_t *rig_page (rig_t *rig, const hint_page_t *page)
         if (!kept->held)
             continue;
         hint_t *hint = &hints->items[hints->count++];
-        hint->id = (hint_id_t){.partition = kept->partition,
-                               .slot = kept->slot,
-                               .key = bytes_copy (kept->key, strlen (kept->key)),
-                               .hash = rig_state_hash (kept)};
+        hint->id = (hint_id_t) {.partition = kept->partition,
+                                .slot = kept->slot,
+                                .key = bytes_copy (kept->key, strlen (kept->key)),
+                                .hash = rig_state_hash (kept)};
         hint->state = bytes_own (memory_new (kept->bytes, 1), kept->bytes);
     }
     return message;
@@ -211,7 +211,7 @@ static inline void rig_peers_up_to (rig_t *rig, uint64_t last)
     peer_status_list_t *peers = &message->peers.peers;
     peers->items = memory_new (last - 1, sizeof *peers->items);
     for (uint64_t node = 2; node <= last; node++)
-        peers->items[peers->count++] = (peer_status_t){
+        peers->items[peers->count++] = (peer_status_t) {
             .node = node,
             .reachable = rig->reachable >> node & 1,
             .stamp = {.nonce = rig->nonce + node, .clock_ms = rig->drive.now_us / 1000 + node}};
@@ -246,7 +246,7 @@ static inline void rig_keep (rig_t *rig, uint32_t partition, uint8_t slot, unsig
 {
     for (unsigned i = 0; i < count; i++) {
         kept_t *kept = &rig->kept[rig->count++];
-        *kept = (kept_t){.partition = partition, .slot = slot, .bytes = bytes, .held = true};
+        *kept = (kept_t) {.partition = partition, .slot = slot, .bytes = bytes, .held = true};
         snprintf (kept->key, sizeof kept->key, "p%us%uk%u", partition, slot, i);
     }
 }

@@ -16,7 +16,7 @@ static inline message_t *transport_rig_poll (transport_t *transport, uint32_t ti
         size_t count;
         zmq_pollitem_t *items = transport_items (transport, &count);
         for (size_t i = 0; i < TRANSPORT_SPARE; i++)
-            items[i] = (zmq_pollitem_t){.fd = -1};
+            items[i] = (zmq_pollitem_t) {.fd = -1};
         uint64_t now_us = host_now_us ();
         long left_ms = now_us < end_us ? (long) ((end_us - now_us + 999) / 1000) : 0;
         message_t *message =
@@ -46,7 +46,7 @@ static inline void transport_rig_send (zsock_t *hand, message_t *message, addres
 {
     message->from = from;
     if (message->origin.nonce == 0)
-        message->origin = (origin_t){.cluster = TOYS_CLUSTER, .nonce = 5};
+        message->origin = (origin_t) {.cluster = TOYS_CLUSTER, .nonce = 5};
     buffer_t buffer;
     buffer_init (&buffer, LIMIT_PEER_FRAME_BYTES);
     cr_assert_eq (message_encode (message, to, &buffer), 0);

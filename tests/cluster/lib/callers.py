@@ -14,7 +14,6 @@ import json
 import os
 import re
 import select
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -102,10 +101,10 @@ def _run_c(pieces, seconds):
 
 def has_node():
     """Whether the Node client can run here."""
-    if shutil.which("node") and shutil.which("npm"):
+    if subprocess.run(["bash", os.path.join(SOURCE, "tools/install"), "node"], capture_output=True, check=False).returncode == 0:
         install()
         return True
-    print("SKIP: the Node client: there is no npm: tools/install node", flush=True)
+    print("SKIP: the Node client: there is no Node.js 26", flush=True)
     return False
 
 

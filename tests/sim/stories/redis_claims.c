@@ -18,7 +18,7 @@ typedef enum { HEALTHY, JUST_CUT, NOTICED, HEALED, PHASES_COUNT } phase_t;
 enum { INCR, HINCRBY, ZINCRBY, DEL, GET_DEL, HSET, KINDS_COUNT };
 #define COUNTERS_COUNT DEL
 #define CLIENTS_COUNT (GATEWAYS_MAX_COUNT * KINDS_COUNT)
-_Static_assert(PHASES_COUNT <= 10 / ROUNDS_COUNT, "a round has one digit, and a number one bit");
+static_assert (PHASES_COUNT <= 10 / ROUNDS_COUNT, "a round has one digit, and a number one bit");
 
 /*  The key of a code ends in the number of its round, for which `#` stands. */
 static const struct {

@@ -19,9 +19,9 @@ typedef enum { BY_PPOLL, BY_POLL, BY_EPOLL, BY_POLL_CHK, BY_PPOLL_CHK, BY_COUNT 
 
 /*  The functions that _FORTIFY_SOURCE calls for poll and ppoll. */
 int checked_poll (struct pollfd *items, nfds_t count, int timeout_ms,
-                  size_t size) __asm__("__poll_chk");
+                  size_t size) __asm__ ("__poll_chk");
 int checked_ppoll (struct pollfd *items, nfds_t count, const struct timespec *timeout,
-                   const sigset_t *mask, size_t size) __asm__("__ppoll_chk");
+                   const sigset_t *mask, size_t size) __asm__ ("__ppoll_chk");
 
 /*  An eventfd as libzmq makes and first asks it. */
 static int s_eventfd (void)

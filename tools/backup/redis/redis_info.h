@@ -5,7 +5,6 @@
 #ifndef CARTWHEEL_REDIS_INFO_H
 #define CARTWHEEL_REDIS_INFO_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 typedef struct {

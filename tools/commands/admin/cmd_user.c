@@ -202,7 +202,7 @@ static command_exit_t s_issue (const options_t *options, cw_client_t *client, re
     crypto_box_keypair (pair.public_key, pair.secret_key);
     certificate_encode (pair.public_key, key);
     GIVE_ADMIN (&request, public_key, bytes_text (key));
-    _Static_assert(NODES_COUNT * (LIMIT_ENDPOINT_BYTES + 1) <= LIMIT_TOKEN_ADDRESSES_BYTES,
+    static_assert (NODES_COUNT * (LIMIT_ENDPOINT_BYTES + 1) <= LIMIT_TOKEN_ADDRESSES_BYTES,
                    "all fit");
     buffer_t addresses;
     buffer_init (&addresses, LIMIT_TOKEN_ADDRESSES_BYTES);

@@ -7,7 +7,6 @@
 #ifndef CARTWHEEL_TRANSFER_PROGRESS_H
 #define CARTWHEEL_TRANSFER_PROGRESS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef CARTWHEEL_CHART_H
 #define CARTWHEEL_CHART_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 

@@ -10,7 +10,6 @@
 #define CARTWHEEL_EVENT_DIGEST_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

@@ -6,7 +6,6 @@
 #define CARTWHEEL_EVENT_SENTENCE_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /*  Tells one event, such as "node2 is down". For `transfer`, it tells the beginning. `was_down`

@@ -1,7 +1,6 @@
 /*  event_text.c - see event_text.h. */
 #include "event_text.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -2,7 +2,6 @@
 #ifndef CARTWHEEL_SCREEN_H
 #define CARTWHEEL_SCREEN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <termios.h>
 

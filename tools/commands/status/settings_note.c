@@ -1,7 +1,6 @@
 /*  settings_note.c - see settings_note.h. */
 #include "settings_note.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "warnings.h"

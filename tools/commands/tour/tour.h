@@ -8,7 +8,6 @@
 #define CARTWHEEL_TOUR_H
 
 #include <signal.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -12,7 +12,6 @@ libtools_a_SOURCES += \
 	%D%/input.c %D%/input.h \
 	%D%/key_ttl.c \
 	%D%/list_keys.c \
-	%D%/openapi.h \
 	%D%/patch_key.c \
 	%D%/seen.c %D%/seen.h \
 	%D%/siblings_body.c %D%/siblings_body.h \
@@ -21,12 +20,3 @@ libtools_a_SOURCES += \
 	%D%/tagged_call.c %D%/tagged_call.h \
 	%D%/watches.c %D%/watches.h
 EXTRA_DIST += %D%/README.md %D%/openapi.json
-
-# openapi.json as an array, so that the program is all there is.
-nodist_libtools_a_SOURCES += %D%/openapi.c
-CLEANFILES += %D%/openapi.c %D%/openapi.c.new
-%D%/openapi.c: Makefile $(srcdir)/%D%/openapi.json
-	@$(MKDIR_P) %D%
-	$(AM_V_GEN){ echo '#include "%D%/openapi.h"'; echo 'const unsigned char openapi[] = {'; \
-	    od -An -v -tx1 $(srcdir)/%D%/openapi.json | sed 's/ \(..\)/0x\1,/g'; \
-	    echo '}; const size_t openapi_size = sizeof openapi;'; } >$@.new && mv -f $@.new $@

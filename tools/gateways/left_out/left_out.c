@@ -12,11 +12,12 @@
     "--enable-gateways`, install the libraries that it names, and build again"
 
 /*  A command without `run` prints its `help` as an error. */
-#define LEFT_OUT(word)                                                                  \
-    {                                                                                   \
-        .name = word, .summary = "Not in this build, which has no gateways",            \
-        .help = "`" word "`" ADVICE, .example = "  cartwheel " word "\n", .local = true \
-    }
+#define LEFT_OUT(word)                                      \
+    {.name = word,                                          \
+     .summary = "Not in this build, which has no gateways", \
+     .help = "`" word "`" ADVICE,                           \
+     .example = "  cartwheel " word "\n",                   \
+     .local = true}
 
 const command_t command_http = LEFT_OUT ("http");
 const command_t command_redis = LEFT_OUT ("redis");

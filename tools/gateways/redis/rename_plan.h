@@ -11,8 +11,6 @@
 #ifndef CARTWHEEL_RENAME_PLAN_H
 #define CARTWHEEL_RENAME_PLAN_H
 
-#include <stdbool.h>
-
 typedef enum {
     RENAME_READ_TARGET,
     RENAME_READ_SOURCE,

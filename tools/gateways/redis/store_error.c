@@ -1,7 +1,6 @@
 /*  store_error.c - see store_error.h. */
 #include "store_error.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

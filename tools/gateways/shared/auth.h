@@ -12,11 +12,9 @@ typedef struct {
 } secret_t;
 extern const secret_t auth_token; /* the password of `http` and `web`, whose option is --token */
 
-#define AUTH_NO_PASSWORD_OPTION                                                                \
-    {                                                                                          \
-        "--no-password", .help = "in a secure cluster, serve every user of this machine with " \
-                                 "the gateway's rights, as in a sidecar"                       \
-    }
+#define AUTH_NO_PASSWORD_OPTION                                                             \
+    {"--no-password", .help = "in a secure cluster, serve every user of this machine with " \
+                              "the gateway's rights, as in a sidecar"}
 
 /*  Reads a secret. The caller frees `text`, which is NULL if there is none. Unless `listener` is
  *  NULL or --users is given, the secret is required if other machines can reach the listener, and

@@ -12,11 +12,9 @@
 
 #include "workers.h"
 
-#define LOGIN_TABLE_OPTION                                                                       \
-    {                                                                                            \
-        "--users", .help = "let clients log in with a token from `cartwheel user add`, and act " \
-                           "with its rights"                                                     \
-    }
+#define LOGIN_TABLE_OPTION                                                                    \
+    {"--users", .help = "let clients log in with a token from `cartwheel user add`, and act " \
+                        "with its rights"}
 #define LOGIN_TABLE_LATER \
     "the token cannot be checked now, because no node answers or too many others are in use"
 

@@ -33,7 +33,7 @@ struct workers {
     fair_queue_t queue; /* Its window has a place for each thread. */
 };
 
-_Static_assert(LIMIT_HTTP_CONNECTIONS_COUNT * sizeof (task_t *) <= 65536 / 2,
+static_assert (LIMIT_HTTP_CONNECTIONS_COUNT * sizeof (task_t *) <= 65536 / 2,
                "a pipe has room for the tasks of all connections");
 
 static void s_write (int pipe, task_t *task)

@@ -3,7 +3,6 @@
 #define CARTWHEEL_TIME_SERIES_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

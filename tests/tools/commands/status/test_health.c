@@ -2,22 +2,10 @@
 #include "tests/tools/cases.h"
 #include "tools/commands/status/health.h"
 
-#define TEXT(text)                                  \
-    {                                               \
-        (uint8_t *) (text), sizeof (text) - 1, NULL \
-    }
-#define DOWN                 \
-    {                        \
-        .state = TEXT ("up") \
-    }
-#define UP(...)                                              \
-    {                                                        \
-        .state = TEXT ("up"), .reachable = true, __VA_ARGS__ \
-    }
-#define IS(text)                                \
-    {                                           \
-        .state = TEXT (text), .reachable = true \
-    }
+#define TEXT(text) {(uint8_t *) (text), sizeof (text) - 1, NULL}
+#define DOWN {.state = TEXT ("up")}
+#define UP(...) {.state = TEXT ("up"), .reachable = true, __VA_ARGS__}
+#define IS(text) {.state = TEXT (text), .reachable = true}
 #define CALM "All nodes are up. Reads and writes continue if 1 node fails."
 
 /*  The differences from a ready node1 in a healthy cluster of three, with n = 3 and r = w = 2. */
@@ -166,8 +154,8 @@ Test (health, degraded)
          "node3 lacks CPU time. ...", .members[2] = {.state = TEXT ("up"), .fault = TEXT ("cpu")}},
         {HEALTH_DEGRADED, "degraded: ...not node3; a member has...run `cartwheel remove node3`",
          "node3 is down. ...",
-         .members =
-             {[2] = {.state = TEXT ("up"), .contested = true}, [3] = UP (.contested = true)}},
+         .members = {[2] = {.state = TEXT ("up"), .contested = true},
+                     [3] = UP (.contested = true)}},
         {HEALTH_DEGRADED,
          "degraded: ...not node3; the join of node4 waits for node3: start it, or run `cartwheel "
          "remove node3` if it will never return",
@@ -177,8 +165,8 @@ Test (health, degraded)
          "degraded: ...run `cartwheel remove node3 --lose-data` if it will never return; the last "
          "copy of some writes may be on node3, so `cartwheel remove` needs --lose-data",
          "node3 is down. ...",
-         .members =
-             {[2] = {.state = TEXT ("up"), .slots = 256, .last_copy = true}, [3] = IS ("joining")}},
+         .members = {[2] = {.state = TEXT ("up"), .slots = 256, .last_copy = true},
+                     [3] = IS ("joining")}},
         {HEALTH_DEGRADED, "degraded: ...the disk is full on node3...",
          "node3 has a full disk. One failure stops writes.", .members[2] = UP (.disk_full = true),
          .no_spare_writes = true},

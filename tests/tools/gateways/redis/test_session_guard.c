@@ -131,7 +131,7 @@ Test (session_guard, keeps_only_the_latest_keys)
     service_t service = {.options = &line.options};
     key_patterns_init (&service.patterns, &line.options);
     caller_t caller = {.service = &service};
-    unsigned number;
+    unsigned number = 0;
     const bytes_t words[] = {bytes_text ("GET"), bytes_view (&number, sizeof number)};
     job_t job = {{verb_find_for_data (words[0]), words, .count = 2},
                  &caller,

@@ -14,7 +14,6 @@
 #ifndef CARTWHEEL_CONCURRENCY_LIMIT_H
 #define CARTWHEEL_CONCURRENCY_LIMIT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/queue.h>

@@ -11,8 +11,8 @@
 #define GAP_MS (PERIOD_MS / 10)
 #define GAPS_MS (2 * LIMIT_RIVAL_MS)
 #define KEEP_MS 80u
-_Static_assert(3 * KEEP_MS <= LIMIT_TURN_MS, "a turn outlasts a lost renewal");
-_Static_assert(GAP_MS < KEEP_MS && GAPS_MS < RIVAL_MS, "a gap lies within one turn");
+static_assert (3 * KEEP_MS <= LIMIT_TURN_MS, "a turn outlasts a lost renewal");
+static_assert (GAP_MS < KEEP_MS && GAPS_MS < RIVAL_MS, "a gap lies within one turn");
 /*  A line that moves serves its commands later, but a batch without a turn would defeat others. */
 #define ASK_TIMEOUTS 2
 

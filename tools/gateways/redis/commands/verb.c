@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -163,7 +164,7 @@ void action_add (action_t *self, key_copy_t *key, key_type_t type, bytes_t name,
     if (item && !resp_read_integer (key_copy_show (item, room), &sum))
         resp_error (&self->reply,
                     type == KEY_HASH ? "ERR hash value is not an integer" : RESP_NO_INTEGER);
-    else if (__builtin_add_overflow (sum, amount, &sum))
+    else if (ckd_add (&sum, sum, amount))
         resp_error (&self->reply, "ERR increment or decrement would overflow");
     else if (amount > LIMIT_COUNT_MAX || amount < -LIMIT_COUNT_MAX)
         resp_error (&self->reply, RESP_REFUSED "an increment is at most 2^53 (%lld), either way",
@@ -234,9 +235,8 @@ bool action_read_time (action_t *self, const key_copy_t *key, size_t word, int v
 {
     if (!action_read_integer (self, word, ends_ms))
         return false;
-    if (*ends_ms < min ||
-        __builtin_mul_overflow (*ends_ms, variant & TIME_MS ? 1 : 1000, ends_ms) ||
-        __builtin_add_overflow (*ends_ms, variant & TIME_AT ? 0 : key->now_ms, ends_ms))
+    if (*ends_ms < min || ckd_mul (ends_ms, *ends_ms, variant & TIME_MS ? 1 : 1000) ||
+        ckd_add (ends_ms, *ends_ms, variant & TIME_AT ? 0 : key->now_ms))
         return resp_error (&self->reply, "ERR invalid expire time in '%s' command",
                            self->verb->name);
     return true;

@@ -7,7 +7,6 @@
 #ifndef CARTWHEEL_CPU_METER_H
 #define CARTWHEEL_CPU_METER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /*  A zeroed meter has counted nothing, and has not started. */

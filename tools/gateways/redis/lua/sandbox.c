@@ -47,7 +47,7 @@ sandbox_t *sandbox_of (lua_State *lua)
     return self;
 }
 
-_Noreturn static void s_unwind (lua_State *lua)
+[[noreturn]] static void s_unwind (lua_State *lua)
 {
     lua_pushnil (lua);
     lua_error (lua);

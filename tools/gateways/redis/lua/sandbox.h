@@ -71,7 +71,7 @@ bool sandbox_is_late (lua_State *lua);
  *  It is for one that would leak memory if an allocation failed. */
 void sandbox_call_uninterrupted (lua_State *lua);
 /*  Ends the run with SANDBOX_REFUSED. */
-_Noreturn void sandbox_refuse (lua_State *lua, const char *format, ...)
+[[noreturn]] void sandbox_refuse (lua_State *lua, const char *format, ...)
     __attribute__ ((format (printf, 2, 3)));
 
 #endif

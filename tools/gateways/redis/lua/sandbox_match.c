@@ -56,9 +56,9 @@ static const char *s_skip_class (const char *at)
 
 static bool s_escape_has (uint8_t letter, uint8_t byte)
 {
-    static int (*const tests['z' + 1]) (int) = {
-        ['a'] = isalpha, ['c'] = iscntrl, ['d'] = isdigit, ['l'] = islower, ['p'] = ispunct,
-        ['s'] = isspace, ['u'] = isupper, ['w'] = isalnum, ['x'] = isxdigit};
+    static int (*const tests['z' + 1]) (int) = {['a'] = isalpha, ['c'] = iscntrl, ['d'] = isdigit,
+                                                ['l'] = islower, ['p'] = ispunct, ['s'] = isspace,
+                                                ['u'] = isupper, ['w'] = isalnum, ['x'] = isxdigit};
     bool negated = letter >= 'A' && letter <= 'Z';
     size_t name = negated ? letter + (size_t) ('a' - 'A') : letter;
     if (name == 'z')

@@ -215,7 +215,7 @@ static int s_replicate_commands (lua_State *lua)
 }
 
 static const char *const s_levels[] = {"LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING"};
-enum { LEVELS_COUNT = sizeof s_levels / sizeof *s_levels };
+static constexpr int LEVELS_COUNT = sizeof s_levels / sizeof *s_levels;
 
 /*  It only checks its arguments, so that no client can write to the gateway's log. */
 static int s_log (lua_State *lua)

@@ -15,7 +15,6 @@
 #ifndef CARTWHEEL_GROUP_CHOICE_H
 #define CARTWHEEL_GROUP_CHOICE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
