@@ -25,7 +25,7 @@ EXTRA_DIST += \
 	%D%/shop.php.in \
 	%D%/symfony.php.in
 
-# Express comes from npm, into the build folder; node-redis needs Node.js 20.
+# Express comes from npm, into the build folder.
 # Debian's Django is too old for asynchronous sessions, so a second one comes from conda-forge.
 frameworks-packages:
 	@command -v php >/dev/null && command -v ruby >/dev/null && command -v npm >/dev/null && \
@@ -33,10 +33,10 @@ frameworks-packages:
 	    { echo 'make suite OF=frameworks needs: bash tools/install frameworks' >&2; exit 1; }
 	@[ -d frameworks/node_modules/@nestjs/throttler ] || \
 	    npm install --silent --no-audit --no-fund --ignore-scripts --prefix frameworks \
-	        express@5 express-session@1.19 connect-redis@9 redis@6 ioredis@5 express-rate-limit@8 \
-	        rate-limit-redis@6 rate-limiter-flexible@11 redlock@4 redis-semaphore@5.8 \
-	        ratelimiter@3.4 keyv@5 @keyv/redis@5 bullmq@5 passport@0.7 \
-	        @nestjs/common@11 @nestjs/core@11 @nestjs/platform-express@11 @nestjs/throttler@6
+	        express@5 express-session@1.19 connect-redis@11 redis@6 ioredis@6 express-rate-limit@8 \
+	        rate-limit-redis@6 rate-limiter-flexible@11 redlock@4 redis-semaphore@6 \
+	        ratelimiter@3.4 keyv@6 @keyv/redis@6 bullmq@6 passport@0.7 \
+	        @nestjs/common@12 @nestjs/core@12 @nestjs/platform-express@12 @nestjs/throttler@6
 	@[ -x frameworks/django/bin/python ] || ! command -v micromamba >/dev/null || \
 	    micromamba create --yes --quiet --prefix '$(abs_builddir)/frameworks/django' \
 	        --override-channels --channel conda-forge 'django>=5.1' django-redis
