@@ -89,6 +89,7 @@ def _make_root(root, packages):
             copy.mkdir(parents=True)
         else:
             shutil.copy(name, copy, follow_symlinks=False)
+    _output("/sbin/ldconfig", "-r", root)  # a link may name a newer library of no package, such as that of another GCC
     (root / "tmp").chmod(0o1777)
     for name in "passwd", "group":
         shutil.copy(root / "usr/share/base-passwd" / (name + ".master"), root / "etc" / name)
