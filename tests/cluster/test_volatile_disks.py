@@ -262,12 +262,13 @@ class FailedWriteBacks(ClusterCase):
         """The kernel writes pages that have left the store's cache. No sync of the node has failed.
 
         A node starts such writes four times a second, so the pages of the puts may be on the disk already. The gets evict more.
+        They go on after one node has ended, perhaps at a periodic flush that the others made before the fault.
         """
         self.write(range(CARTS))
         with self.rejecting():
             for cart in range(EVICTING_GETS):
-                if (ask(self.nodes[0], 0.5, op="get", key=b"cart %d" % cart) or {}).get("status") != "ok":
-                    break  # A node has met the error.
+                if live := self.nodes.live():
+                    ask(live[0], 0.5, op="get", key=b"cart %d" % cart, r=len(live))
             for node in self.nodes.nodes:
                 write_file_back(data_file(node))
         self.put_on_each()
