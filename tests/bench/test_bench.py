@@ -54,6 +54,7 @@ class Bench(harness.Case):
         self.addCleanup(shutil.rmtree, self.folder)
         self.temporary = os.path.join(self.folder, "temporary")
         os.mkdir(self.temporary)
+        os.environ.pop("KEEP", None)  # with it, a benchmark leaves its folders on purpose
 
     def start(self, *words):
         return subprocess.Popen([os.path.join(BUILD, "tests/bench/bench"), "--rounds", "1", "--seconds", "30",
