@@ -12,9 +12,11 @@ broken.import = $(environment) COMPILE='$(CC) $(INSTRUMENT) $(DIALECT) -D_GNU_SO
 	COMMAND='$(cartwheel_OBJECTS) $(cartwheel_LDADD) $(LIBS)' \
 	BACKUP='$(tests_tools_backup_unit_OBJECTS) $(tools_test_libraries) $(LIBS)' \
 	GATEWAY='$(tests_tools_gateways_redis_unit_LDFLAGS) $(tests_tools_gateways_redis_unit_OBJECTS) $(tools_test_libraries) $(LIBS)' \
+	KEY='$(tests_core_key_unit_OBJECTS) $(LDADD) $(LIBS)' \
 	REPLICA='$(tests_actors_replica_unit_OBJECTS) $(LDADD) $(LIBS)' \
 	$(SHELL_FOR_TESTS) $(srcdir)/%D%/broken.sh $(BROKEN)
-broken.import.needs = cartwheel$(EXEEXT) cartwheeld$(EXEEXT) %D%/backup/unit$(EXEEXT) %D%/gateways/redis/unit$(EXEEXT) tests/actors/replica/unit$(EXEEXT)
+broken.import.needs = cartwheel$(EXEEXT) cartwheeld$(EXEEXT) %D%/backup/unit$(EXEEXT) %D%/gateways/redis/unit$(EXEEXT) \
+	tests/actors/replica/unit$(EXEEXT) tests/core/key/unit$(EXEEXT)
 
 include %D%/backup/Makefile.inc
 include %D%/cli/Makefile.inc

@@ -5,7 +5,7 @@
 #      make broken OF=import [BROKEN='NAME ...']
 #
 #  COMPILE is the compiler with its flags. COMMAND names the objects and libraries of `cartwheel`,
-#  and BACKUP, GATEWAY and REPLICA those of three programs of unit tests.
+#  and BACKUP, GATEWAY, KEY and REPLICA those of four programs of unit tests.
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -36,6 +36,7 @@ for name in "$@"; do
         case $test in
         tools/backup/*) s_link "$BACKUP" ;;
         tools/gateways/*) s_link "$GATEWAY" ;;
+        core/key/*) s_link "$KEY" ;;
         *) s_link "$REPLICA" ;;
         esac
         TMPDIR=$work "$work/cartwheel" --filter "${test##*/}/*" >"$work/log" 2>&1 || true
