@@ -2,6 +2,9 @@
 #   link to what stays in the sources.
 /^## Build it$/,/^## Start a cluster from config files$/{/^## Start a cluster from config files$/!d;}
 /^<!-- Do not edit/,+1d
+# A link's text may go on in the next line.
+:join
+/\[[^]]*$/{$!{N;bjoin;};}
 # Make each link relative to docs/, and drop the folders of the installed guides.
 s/\]\(\.\.\/(\.\.|man|redis|develop|operate|reference|internals|getting-started|install|benchmarks|comparison|README)/](\1/g
 s/(\]\(|docs\/)(redis|develop|operate|reference)\//\1/g
