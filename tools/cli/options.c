@@ -187,11 +187,15 @@ static int s_check_owner (const command_t *command, const option_t *option)
 static int s_check_once (const options_t *self, size_t i)
 {
     const option_given_t *given = &self->given[i];
-    for (size_t k = 0; given->option->once && k < i; k++)
-        if (self->given[k].option == given->option && strcmp (self->given[k].value, given->value)) {
+    for (size_t k = 0; given->option->once && k < i; k++) {
+        if (self->given[k].option != given->option)
+            continue;
+        assert (self->given[k].value && given->value);
+        if (strcmp (self->given[k].value, given->value)) {
             command_say ("%s can be given only once", given->option->name);
             return -1;
         }
+    }
     return 0;
 }
 
