@@ -25,8 +25,8 @@ from pathlib import Path
 from typing import Iterator, NamedTuple, Sequence
 from unittest import mock
 
+import callers  # type: ignore[import]
 import network  # type: ignore[import]
-import node_packages  # type: ignore[import]
 import scale
 from svg import COLOURS, GAP_X, GAP_Y, GRID, HEIGHT, LEFT, SHADE, TOP, WIDTH, marks, text
 from peak_load import Clients, Native, Result, Shop
@@ -255,10 +255,8 @@ def chosen_bursts() -> list[str]:
     loads = [load for load in (*LARGE, POOL, SESSIONS) if BURSTS == "only" or re.search(BURSTS, load)]
     if not loads:
         sys.exit(f"BURSTS: no row matches `{BURSTS}`")
-    npm = shutil.which("npm")
-    if npm:
-        node_packages.install()  # The namespace has no way to a registry.
-    for word, obstacle in ("short link", network.enter()), ("Node.js", not npm and "npm is missing"):
+    has_node = callers.has_node()  # It installs the client's packages, and the namespace has no way to a registry.
+    for word, obstacle in ("short link", network.enter()), ("Node.js", not has_node and "there is no Node.js 26"):
         if obstacle:
             print(f"SKIP: rows with `{word}`: {obstacle}")
             loads = [load for load in loads if word not in load]

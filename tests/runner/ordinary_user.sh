@@ -41,7 +41,7 @@ ordinary_user_begin () {
     echo "The user nobody runs the first part, in $PWD."
     # Only root has the settings of apt and npm. tests/run reports what these fail to install.
     bash tools/install build short
-    ! command -v npm >/dev/null || bash tests/watch /usr/bin/python3 -B tests/cluster/lib/node_packages.py
+    ! bash tools/install node 2>/dev/null || bash tests/watch /usr/bin/python3 -B tests/cluster/lib/node_packages.py
 }
 
 # ordinary_user_run COMMAND...: the copy belongs to the user meanwhile, and to root afterwards.
