@@ -12,7 +12,7 @@ static const char *const s_liveness[] = {
     "session-waits", "space",        "stuck",       "turn-comes",    "voters",
 };
 
-/*  docs/internals/simulation.md derives the shares. */
+/*  checkers/README.md derives the shares. */
 static const measure_t s_measures[] = {
     {"catches-up", 4},    {"crosses-once", 4}, {"fair-share", 8},     {"goodput", 6},
     {"in-time", 2},       {"leaves-slow", 8},  {"local", 3},          {"no-overload", 6},

@@ -2,7 +2,7 @@
  *
  *  An exemption that applies nearly always has swallowed its checker, and no run fails to tell of
  *  that. So a checker asks for each exemption through exemptions_apply, and a search prints the
- *  counts. docs/internals/simulation.md has a row for each name; `make tidy` compares them.
+ *  counts. README.md has a row for each name; `make tidy` compares them.
  *
  *  An exemption is asked about CASES or about FINDINGS. A case is something that the checker is
  *  about to judge, so the share of exempt cases tells how much is left of the checker. A finding

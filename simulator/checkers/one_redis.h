@@ -11,7 +11,7 @@
  *  A plain SET or a renewal is *late* if it may have needed over a second to reach a majority. A
  *  late SET may be lost to a write beside it, or keep increments that it has not read. A SET that
  *  was minted again may take effect again, at another home also by its expiry time alone. It undoes
- *  no SET or delete that began after its reply. docs/internals/simulation.md has the exemptions.
+ *  no SET or delete that began after its reply. README.md has the exemptions.
  */
 #ifndef CARTWHEEL_SIM_ONE_REDIS_H
 #define CARTWHEEL_SIM_ONE_REDIS_H

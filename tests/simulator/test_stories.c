@@ -35,7 +35,7 @@ Test (stories, any_period_of_seeds_has_the_turns_of_each_story)
 Test (stories, the_period_is_a_prime)
 {
     unsigned period = s_find_period ();
-    cr_assert_leq (period, 250, "docs/internals/simulation.md names this bound");
+    cr_assert_leq (period, 250, "tests/sim/stories/README.md names this bound");
     for (unsigned divisor = 2; divisor < period; divisor++)
         cr_assert (period % divisor != 0);
 }

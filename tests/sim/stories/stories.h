@@ -1,7 +1,7 @@
 /*  stories.h - the table of stories. A story and a seed make a plan.
  *
  *  The seed draws a cluster with faults (scenario.h), and the story directs it to one kind of
- *  history. docs/internals/simulation.md describes each story.
+ *  history. README.md describes each story.
  */
 #ifndef CARTWHEEL_SIM_STORIES_H
 #define CARTWHEEL_SIM_STORIES_H
