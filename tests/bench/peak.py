@@ -3,6 +3,11 @@
 
 It prints a table, and draws bench-peak.svg. With WRITE=1 it also replaces both in docs/.
 
+A second table, which the manual lacks, has bursts of 12 s; their runs differ by a fifth. Large values arrive at three times
+the capacity of slow logs or of short links, and their clients wait for 4 s. Four clients measure that capacity, so a burst
+can exceed it. A pool of workers that each wait 0.4 s grows fivefold. A page reads a session and stores it, and its visitor
+waits for 5 s. After the burst, a page counts only if it takes under a second.
+
 Environment: CARTWHEEL is the node's program, and BENCH_BEFORE another one; each has its `cartwheel` beside it. SECONDS (3)
 is the length of a step, and all other lengths follow it. SLOW (400) is the microseconds that slow.c adds to each read of the
 store, so that the clients can offer five times the capacity. Raise it if they are reported to be late. LOG_RATE (20) is the
@@ -229,13 +234,14 @@ def table(found: dict[str, dict[str, Figures]], recoveries: dict[tuple[str, str]
                      f"{one.steps[3].tail_ms:,.0f}" if one.steps[3].rate else "", f"{one.healthy:,.0f}"]
             lines.append("| " + " | ".join([load, name, *cells]) + " |")
     lines = [*lines, ""] if found else []
-    lines += [f"| burst | version | capacity, a second | completed in it | served {REST_SECONDS:.2g} s after it |",
-              "| --- | --- | ---: | ---: | ---: |"]
-    lines += [f"| {load} | {name} | {one.capacity:,.{int(one.capacity < 10)}f} | {100 * one.during / one.capacity:.0f} % | {100 * one.after:.0f} % |"
-              for (load, name), one in recoveries.items()]
+    if recoveries:
+        lines += [f"| burst | version | capacity, a second | completed in it | served {REST_SECONDS:.2g} s after it |",
+                  "| --- | --- | ---: | ---: | ---: |"]
+        lines += [f"| {load} | {name} | {one.capacity:,.{int(one.capacity < 10)}f} | {100 * one.during / one.capacity:.0f} % | {100 * one.after:.0f} % |"
+                  for (load, name), one in recoveries.items()] + [""]
     note = (f"One run with steps of {SECONDS:g} s and `SLOW={SLOW}`: {time.strftime('%Y-%m-%d')}, {os.cpu_count()} cores, "
             f"load average {os.getloadavg()[0]:.1f}.")
-    return "\n".join([*lines, "", textwrap.fill(note, 100)])
+    return "\n".join([*lines, textwrap.fill(note, 100)])
 
 
 def write_page(figures: str) -> None:
@@ -285,7 +291,7 @@ def main() -> None:
         return
     Path("bench-peak.svg").write_text(draw(found), encoding="utf-8")
     if os.environ.get("WRITE") == "1":
-        write_page(table(found, recoveries))
+        write_page(table(found, {}))
 
 
 if __name__ == "__main__":
