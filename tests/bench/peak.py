@@ -3,10 +3,10 @@
 
 It prints a table, and draws bench-peak.svg. With WRITE=1 it also replaces both in docs/.
 
-A second table, which the manual lacks, has bursts of 12 s; their runs differ by a fifth. Large values arrive at three times
-the capacity of slow logs or of short links, and their clients wait for 4 s. Four clients measure that capacity, so a burst
-can exceed it. A pool of workers that each wait 0.4 s grows fivefold. A page reads a session and stores it, and its visitor
-waits for 5 s. After the burst, a page counts only if it takes under a second.
+A second table, which WRITE=1 leaves out, has bursts of 12 s; their runs differ by a fifth. Large values arrive at three
+times the capacity for them, which LOG_RATE or LINK_MBIT bounds, and their clients wait for 4 s. Four clients measure that
+capacity, so a burst can exceed it. A pool of workers that each wait 0.4 s grows fivefold. A web page reads a session and
+stores it, and its visitor waits for 5 s. After the burst, a page counts only if it takes under a second.
 
 Environment: CARTWHEEL is the node's program, and BENCH_BEFORE another one; each has its `cartwheel` beside it. SECONDS (3)
 is the length of a step, and all other lengths follow it. SLOW (400) is the microseconds that slow.c adds to each read of the
