@@ -341,8 +341,17 @@ static void s_play_pool (sim_t *sim)
     s_await_replies (sim);
 }
 
+/*  The nodes are hundreds of times slower than real ones, but ping as often. If shards outnumber
+ *  the slots, the pings of so many coordinators would use up most of the few owners' time. */
+static void s_fit_speed (scenario_t *plan)
+{
+    if (plan->sharded && plan->nodes_count > plan->settings.partitions * plan->settings.n)
+        plan->service_us /= 4;
+}
+
 void burst_play (sim_t *sim)
 {
+    s_fit_speed (&sim->plan);
     sim->burst = memory_new (1, sizeof *sim->burst);
     rng_seed (&sim->burst->rng, sim->plan.seed ^ 0x6275727374);
     needless_repeats_begin (sim);
