@@ -531,7 +531,7 @@ class Connections(Operator):
         head = msgpack.unpackb(listener.recv_multipart()[-1], raw=True)[:8]
         listener.close(0)
         self.join(cluster, first, cluster[1])
-        samples = pathlib.Path(SOURCE, "tests/formats/0.13.0/frames.txt").read_text()
+        samples = pathlib.Path(SOURCE, "tests/formats/0.14.0/frames.txt").read_text()
         rows = msgpack.unpackb(bytes.fromhex(re.search(r" (9902%02x\w+)" % ROWS, samples)[1]))[8]
         sender = self.socket(zmq.DEALER)
         sender.connect(first.gossip)

@@ -10,7 +10,6 @@ import collections
 import itertools
 import os
 import pprint
-import re
 import time
 import unittest
 
@@ -41,25 +40,8 @@ def differ(steps, faulty, right):
     return None
 
 
-def sums(contents):
-    """Returns the numbers that a key and its fields may show to a Redis client: each value plus the count."""
-    def of(item):
-        numbers = [float(value) for value, _ in item.get("values", ()) if re.fullmatch(r"-?[\d.]+", value)]
-        return {number + item.get("count", 0) for number in numbers or [0]}
-    return {None: of(contents), **{field["name"]: of(field) for field in contents.get("fields", ())}}
-
-
 # Each mend is a function that says whether it explains a Difference. Its docstring names the fault of the last release.
-def sum_is_the_value(found):
-    """A Redis increment of a value left a counter beside it, so other clients showed the old number."""
-    step, faulty, right = (results[-1] for results in found)
-    if step.way != "redis" or "INCRBY" not in step.op or faulty["answer"] != right["answer"]:
-        return False
-    before, after = sums(faulty[step.key]), sums(right[step.key])  # The sum also replaces the older siblings.
-    return before.keys() == after.keys() and all(after[name] <= before[name] for name in after)
-
-
-MENDS = (sum_is_the_value,)
+MENDS = ()
 
 
 def mend_of(found):

@@ -18,6 +18,6 @@ from .client import Client
 from .lock import AsyncKeyLock, KeyLock
 from .nodes import Traffic
 
-__version__ = "0.14.0"
+__version__ = "0.15.0"
 __all__ = ["Add", "AsyncClient", "AsyncKeyLock", "CartwheelError", "Change", "Client", "Delete", "Field",
            "Get", "KeyLock", "Put", "Reply", "Times", "Traffic"]
