@@ -7,6 +7,7 @@ RECORD=FOLDER. CONTRIBUTING.md says what to do when a test here fails.
 """
 import copy
 import glob
+import itertools
 import json
 import os
 import pathlib
@@ -91,10 +92,17 @@ def write_json(path, description):
 
 def record_folds(cluster, made):
     """A folded count, and one with the plan of a fold. This takes three purges, a minute apart."""
+    def has_shares(key, count):
+        """A busy node has another owner mint its add. So each node adds again, without changing the sum."""
+        for node, amount in itertools.product(cluster.nodes, (1, -1)):
+            samples.Samples(node.client).do("add", key, amount=amount)
+        return len(made.flags(key)) >= count
+
     def add_shares(key, flags, settings):
-        for _ in range(4):
+        for life in range(1, 5):
             for node in cluster.nodes:
                 samples.Samples(node.client).do("add", key)
+            wait_for(lambda: has_shares(key, life * len(cluster.nodes)), "a share of each process", SECONDS, 0.2)
             cluster.stop()
             for node in cluster.nodes:
                 node.settings.update(settings)
