@@ -214,6 +214,7 @@ def record(folder, layout):
         made.do("add", "read")
         made.held["counts"]["read"] = 1001
         cluster.wait_equal(samples.keys(made.held))
+        cluster.wait_drained()  # The hints that a killed node keeps would not be counted.
         killed = cluster[-layout.get("killed", 1):]
         cluster.kill(killed)
         for node in killed:
