@@ -15,10 +15,9 @@ typedef struct call {
     absence_t *absence;                /* out: makes it a job with `before_write`; else NULL */
     const schema_t *schema;            /* of the reply */
     bool (*check) (const void *reply); /* tests for required fields; may be NULL */
-    void *reply;     /* out: points into `frame`; clear it after CW_OK and CW_NOT_FOUND */
-    bytes_t frame;   /* out: the caller owns it after CW_OK and CW_NOT_FOUND; else empty */
-    bool increments; /* The request needs a ticket, even if its amount is 0. */
-    bool is_void;    /* out: the increment's ticket is void, and no node will count it */
+    void *reply;   /* out: points into `frame`; clear it after CW_OK and CW_NOT_FOUND */
+    bytes_t frame; /* out: the caller owns it after CW_OK and CW_NOT_FOUND; else empty */
+    bool is_void;  /* out: the increment's ticket is void, and no node will count it */
 } call_t;
 
 #define CALL_MESSAGE_CHARS (LIMIT_SENTENCE_BYTES + 1)

@@ -266,7 +266,7 @@ cw_status_t cw_delete (cw_client_t *self, const void *key, size_t key_size,
 
 /*  Adds `amount` (-2^53 .. 2^53) to the count of a key. Uses the options w, strict and timeout_ms.
  *  - CW_OK: the amount was counted once, regardless of retries. `count`, which may be NULL,
- *    receives the new count as one node knows it.
+ *    receives the new count, which may lack concurrent increments.
  *  - CW_UNKNOWN: the amount was counted once or not at all. There is no way to find out, so do not
  *    add it again.
  *  - Any other status: nothing was counted. */

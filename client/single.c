@@ -39,7 +39,6 @@ static cw_status_t s_run (cw_client_t *self, cw_call_t what, cw_call_options_t m
             data_request_select (&prepared, *extras.names, true);
         if (what.op == CW_WRITE)
             GIVE (request, &prepared.call.request, changes, changes);
-        prepared.call.increments = what.op == CW_ADD;
         prepared.call.replace = replace;
         prepared.call.absence = extras.absence;
         if (replace)

@@ -371,7 +371,7 @@ export class Client {
   delete (key: Bytes, context: Uint8Array, options?: DeleteOptions): Promise<Answer>;
 
   /** Adds to the count of a key or of its `field`, once, regardless of retries. Resolves to the new
-   *  count as one node knows it; `get` returns it as `count`. After `unknown`, the amount was
+   *  count, which may lack concurrent increments. After `unknown`, the amount was
    *  counted once or not at all: do not add it again. */
   add (key: Bytes, amount: Numeric, options: AddOptions & Exact): Promise<bigint>;
   add (key: Bytes, amount?: Numeric, options?: AddOptions): Promise<number>;

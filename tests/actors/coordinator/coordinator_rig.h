@@ -162,7 +162,8 @@ static inline request_t rig_put (const char *value)
     return request;
 }
 
-static inline void rig_ask (rig_t *rig, const request_t *request)
+/*  Delivers the request, and nothing else. */
+static inline void rig_send (rig_t *rig, const request_t *request)
 {
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
@@ -173,6 +174,39 @@ static inline void rig_ask (rig_t *rig, const request_t *request)
     bytes_clear (&frame);
     buffer_clear (&buffer);
     rig_note (rig);
+}
+
+/*  Answers the reads of this step: their owners lack the key. */
+static inline void rig_end_lookup (rig_t *rig)
+{
+    message_t *answers[LIMIT_N];
+    uint64_t owners[LIMIT_N];
+    size_t count = drive_sent_count (&rig->drive, MESSAGE_read);
+    for (size_t i = 0; i < count; i++) {
+        const effect_t *effect = drive_sent (&rig->drive, MESSAGE_read, i);
+        const read_t *read = &effect->message->read;
+        owners[i] = effect->to.node;
+        answers[i] = message_new (MESSAGE_read_reply);
+        answers[i]->read_reply =
+            (read_reply_t) {.request = read->request,
+                            .slot = read->slot,
+                            .version = read->versions.items[read->slot].version,
+                            .result = RESULT_ABSENT};
+    }
+    for (size_t i = 0; i < count; i++)
+        drive_message (&rig->drive, owners[i], ROLE_REPLICA, answers[i]);
+    rig_note (rig);
+}
+
+/*  Delivers the request. If it is a write that does not require its lookup, the owners answer that
+ *  at once, so the last step has the mint. */
+static inline void rig_ask (rig_t *rig, const request_t *request)
+{
+    rig_send (rig, request);
+    if (!request->keep_ttl &&
+        (bytes_equal (request->op, bytes_text ("put")) ||
+         bytes_equal (request->op, bytes_text ("add")) || request->changes.count > 0))
+        rig_end_lookup (rig);
 }
 
 /*  Whether this step answered the client. Never more than once. */

@@ -1,4 +1,4 @@
-/*  test_lookup.c - the read before a write that depends on the key's end. */
+/*  test_lookup.c - the read before a write that depends on what the key has. */
 #include "put_rig.h"
 
 static void s_open (rig_t *rig)
@@ -66,4 +66,104 @@ Test (lookup, a_renewal_of_a_missing_key_waits_for_no_home)
     cr_assert_eq (rig_asked (&rig, MESSAGE_mint), 0);
     cr_assert (rig_answered (&rig));
     rig_close (&rig);
+}
+
+/*  Begins a strict put without a context. */
+static void s_begin_blind (rig_t *rig)
+{
+    s_open (rig);
+    request_t request = rig_put ("milk");
+    GIVE (request, &request, strict, true);
+    rig_send (rig, &request);
+    cr_assert_eq (rig_asked (rig, MESSAGE_read), NODE (1) | NODE (2));
+    cr_assert_eq (rig_asked (rig, MESSAGE_mint), 0);
+}
+
+static void s_digest (rig_t *rig, uint64_t node, uint64_t digest)
+{
+    message_t *message = message_new (MESSAGE_read_reply);
+    message->read_reply = (read_reply_t){.request = rig->request,
+                                         .slot = (uint8_t) (node - 1),
+                                         .version = rig->slots[node - 1].version,
+                                         .result = RESULT_FOUND,
+                                         .digest = digest};
+    rig_from (rig, node, message);
+}
+
+Test (lookup, a_home_without_a_record_is_not_believed_alone)
+{
+    rig_t rig;
+    bytes_t state = s_state ();
+    s_begin_blind (&rig);
+    rig_absent (&rig, 1);
+    cr_assert_eq (rig_asked (&rig, MESSAGE_mint), 0);
+    rig_found (&rig, 2, s_state ());
+    cr_assert (bytes_equal (put_mint (&rig, 1)->found, state));
+    bytes_clear (&state);
+    rig_close (&rig);
+}
+
+Test (lookup, a_strict_blind_write_goes_on_without_r_answers)
+{
+    rig_t rig;
+    s_begin_blind (&rig);
+    rig_absent (&rig, 1);
+    put_until (&rig, MESSAGE_mint);
+    put_mint (&rig, 1);
+    rig_close (&rig);
+}
+
+Test (lookup, equal_hashes_spare_a_blind_write_the_state)
+{
+    rig_t rig;
+    s_begin_blind (&rig);
+    for (size_t i = 0; i < 2; i++)
+        cr_assert (drive_sent (&rig.drive, MESSAGE_read, i)->message->read.digest);
+    s_digest (&rig, 2, 77);
+    cr_assert_eq (rig_asked (&rig, MESSAGE_read), 0);
+    s_digest (&rig, 1, 77);
+    cr_assert_eq (put_mint (&rig, 1)->found.size, 0);
+    rig_close (&rig);
+}
+
+Test (lookup, hashes_that_differ_bring_both_states)
+{
+    rig_t rig;
+    bytes_t state = s_state ();
+    s_begin_blind (&rig);
+    s_digest (&rig, 1, 77);
+    s_digest (&rig, 2, 78);
+    cr_assert_eq (rig_asked (&rig, MESSAGE_read), NODE (1));
+    rig_absent (&rig, 1);
+    cr_assert_eq (rig_asked (&rig, MESSAGE_read), NODE (2));
+    cr_assert_not (drive_sent (&rig.drive, MESSAGE_read, 0)->message->read.digest);
+    rig_found (&rig, 2, s_state ());
+    cr_assert (bytes_equal (put_mint (&rig, 1)->found, state));
+    bytes_clear (&state);
+    rig_close (&rig);
+}
+
+Test (lookup, equal_hashes_without_the_home_are_not_enough)
+{
+    rig_t rig;
+    s_begin_blind (&rig);
+    s_digest (&rig, 2, 77);
+    put_until (&rig, MESSAGE_read);
+    s_digest (&rig, 3, 77);
+    cr_assert_eq (rig_asked (&rig, MESSAGE_mint), 0);
+    cr_assert_eq (rig_asked (&rig, MESSAGE_read), NODE (2));
+    rig_close (&rig);
+}
+
+Test (lookup, each_increment_reads_first_but_no_request_for_a_ticket)
+{
+    for (int64_t amount = 0; amount < 2; amount++) {
+        rig_t rig;
+        s_open (&rig);
+        request_t request = rig_about ("add");
+        GIVE (request, &request, amount, amount);
+        rig_send (&rig, &request);
+        cr_assert_eq (rig_asked (&rig, MESSAGE_read), amount != 0 ? NODE (1) | NODE (2) : 0);
+        rig_close (&rig);
+    }
 }

@@ -44,7 +44,7 @@ Test (waiting, each_op_begins_when_the_ring_has_come)
     const struct {
         request_t request;
         message_type_t sends; /* MESSAGE_COUNT: the reply */
-    } ops[] = {{rig_about ("get"), MESSAGE_read},      {rig_put ("milk"), MESSAGE_mint},
+    } ops[] = {{rig_about ("get"), MESSAGE_read},      {rig_put ("milk"), MESSAGE_read},
                {rig_about ("inspect"), MESSAGE_read},  {keys, MESSAGE_scan},
                {rig_request ("leave"), MESSAGE_admin}, {rig_request ("join"), MESSAGE_admin},
                {rig_request ("ring"), MESSAGE_COUNT},  {rig_request ("plan"), MESSAGE_COUNT}};
@@ -151,6 +151,7 @@ Test (waiting, a_founder_waits_for_the_nodes_that_join)
     cr_assert_not (rig_answered (&rig));
     rig_ring (&rig, 2, 0);
     s_pass (&rig, 10);
+    rig_end_lookup (&rig);
     cr_assert_neq (rig_asked (&rig, MESSAGE_mint), 0);
     rig_close (&rig);
 }
@@ -216,6 +217,7 @@ Test (waiting, a_write_is_dated_by_the_clocks_that_it_has_waited_for)
             (peer_status_t){.node = 2 + i, .reachable = true, .stamp.nonce = 1, .wall_ms = true_ms};
     drive_message (&rig.drive, 0, ROLE_GOSSIP, message);
     s_pass (&rig, 10);
+    rig_end_lookup (&rig);
     cr_assert_eq (drive_sent (&rig.drive, MESSAGE_mint, 0)->message->mint.ends, true_ms + 60010);
     rig_close (&rig);
 }
