@@ -18,6 +18,7 @@ typedef struct {
     const settings_t *settings;
     store_t *store;      /* NULL for all but the replica */
     rng_t rng;           /* the role's own */
+    rng_t secret;        /* further random bytes, for a key that no number of `rng` gives away */
     uint64_t nonce;      /* of this process, random; the same for all roles of a node */
     const char *version; /* of the program, for `ping` */
     bytes_t public_key;  /* of this node, with CURVE; else empty */

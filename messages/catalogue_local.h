@@ -103,7 +103,9 @@
     F (U8, purge_cause, 0, UINT8_MAX)     /* purge_cause_t */                                   \
     F (U64, purge_member, 0, UINT64_MAX)  /* that the cause names; 0: none */                   \
     F (U64, disk_lasts, 0, UINT64_MAX)    /* s until the disk is full; 0: unknown, or far away */ \
-    F (U64, writes, 0, UINT64_MAX)        /* those of `served` that store a state */
+    F (U64, writes, 0, UINT64_MAX)        /* those of `served` that store a state */ \
+    F (U64, known_resends, 0, UINT64_MAX) /* replica/recent_writes.h */ \
+    F (U64, resend_window, 0, UINT64_MAX) /* s: the age of the oldest write that it remembers */
 
 #define FIELDS_load_rows(F, L, R) /* gossip -> replica here: asks for the stored rows */ \
     F (U64, request, 0, UINT64_MAX)

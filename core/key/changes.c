@@ -93,6 +93,11 @@ static dot_t s_end_id (bytes_t put_id)
     return (dot_t){~id.actor, id.counter};
 }
 
+bytes_t changes_expiry_id (bytes_t put_id)
+{
+    return context_dot_as_id (s_end_id (put_id));
+}
+
 bool changes_made (const sibling_t *sibling, bytes_t put_id)
 {
     if (sibling_is (sibling, KIND_EXPIRY))
@@ -129,7 +134,7 @@ bool changes_are_in (const changes_t *self, const object_t *object, bytes_t put_
 /*  A renewal has no value, so its witness is only this dot in the key's context. */
 static dot_t s_renewal_witness (bytes_t put_id)
 {
-    bytes_t id = context_dot_as_id (s_end_id (put_id));
+    bytes_t id = changes_expiry_id (put_id);
     dot_t dot = witness_dot (id, (bytes_t){0});
     bytes_clear (&id);
     return dot;
@@ -148,7 +153,7 @@ void changes_witness_expiries (const object_t *local, object_t *result)
         if (!sibling_is (end, KIND_EXPIRY) || end->put_id.size != LIMIT_PUT_ID_BYTES ||
             result->context.vv.count >= LIMIT_IDLE_COUNT || object_find_twin (result, end) != NULL)
             continue;
-        bytes_t put_id = context_dot_as_id (s_end_id (end->put_id)); /* It is its own reverse. */
+        bytes_t put_id = changes_expiry_id (end->put_id); /* It is its own reverse. */
         if (witness_is_known (&local->context, put_id) ||
             witness_is_known (&local->context, end->put_id))
             context_add (&result->context, witness_expiry_dot (end->put_id));
@@ -160,7 +165,7 @@ bool changes_expiry_is_removed (const changes_t *self, const object_t *object, b
 {
     if (self->ends == 0)
         return false;
-    bytes_t id = context_dot_as_id (s_end_id (put_id));
+    bytes_t id = changes_expiry_id (put_id);
     bool removed = context_covers (&object->context, witness_expiry_dot (id));
     bytes_clear (&id);
     return removed;
@@ -468,7 +473,7 @@ bool changes_apply (const changes_t *changes, const changer_t *changer, const ob
         sibling_t end = key_expiry_make (s_dot (&self), s_expiry_hlc (&self), self.ends);
         if (changer->writer != NULL)
             version_set_since (&end, changer->writer->seen.since);
-        end.put_id = context_dot_as_id (s_end_id (changer->put_id));
+        end.put_id = changes_expiry_id (changer->put_id);
         siblings->items[siblings->count++] = end;
     }
     s_cover (result, kept);

@@ -23,6 +23,8 @@ bool changes_delete_key (const changes_t *self);
 
 /*  Whether the sibling is a live version that a write with this put_id has made. */
 bool changes_made (const sibling_t *sibling, bytes_t put_id);
+/*  Returns the owned put_id of the expiry version that a write with `put_id` (16 bytes) makes. */
+bytes_t changes_expiry_id (bytes_t put_id);
 /*  Whether the object has such a version of these changes. A put_id may serve other fields too. */
 bool changes_are_in (const changes_t *self, const object_t *object, bytes_t put_id);
 /*  Whether witnesses show that another try of these changes was stored, although its versions may

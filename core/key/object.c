@@ -124,6 +124,16 @@ bytes_t object_merge_states (bytes_t a, bytes_t b)
     return both;
 }
 
+bool object_includes_state (bytes_t whole, bytes_t part)
+{
+    object_t one = {0}, other = {0};
+    bool includes = object_decode (whole, &one) == 0 && object_decode (part, &other) == 0 &&
+                    context_includes (&one.context, &other.context);
+    object_clear (&other);
+    object_clear (&one);
+    return includes;
+}
+
 void object_make_damaged (bytes_t record, dot_t dot, object_t *result)
 {
     memset (result, 0, sizeof *result);

@@ -62,6 +62,8 @@ void object_merge (const object_t *a, const object_t *b, object_t *result);
 /*  The merge of two encoded states, owned. Empty if it equals `a`, is too large, or a state is
  *  invalid. */
 bytes_t object_merge_states (bytes_t a, bytes_t b);
+/*  Returns true if both encoded states are valid, and `whole` has seen all that `part` has. */
+bool object_includes_state (bytes_t whole, bytes_t part);
 
 /*  Adapts a decoded state of another cluster to this one's policy; `latest`: last-write-wins. Drops
  *  the marks of damaged records. */

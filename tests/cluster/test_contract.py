@@ -16,9 +16,9 @@ PARTITIONS = 16
 VALUE_BYTES = 64 * 1024
 KEY_BYTES = 1024
 COUNTERS = """gets puts deletes not_found conflicts read_repairs hints_stored hints_delivered anti_entropy_repairs
-    anti_entropy_exchanges bytes_in bytes_out cache_hits cache_misses disk_waits disk_stalls""".split()
+    anti_entropy_exchanges bytes_in bytes_out cache_hits cache_misses disk_waits disk_stalls known_resends""".split()
 GAUGES = """hints hint_oldest keys tombstones transfers peers_up peers_down in_flight in_flight_limit
-    allowance rss disk disk_free cache_size cache_used disk_waiting""".split()
+    allowance rss disk disk_free cache_size cache_used disk_waiting resend_window""".split()
 LATENCIES = ["%s_%s" % (op, figure) for op in ("get", "put") for figure in "mean p50 p99 p999 max".split()]
 LATENCIES += ["settle_p50", "settle_p99", "disk_p50", "disk_p99", "disk_p999"]
 

@@ -489,6 +489,8 @@ static void s_gather (coordinator_t *self, stats_t *stats)
     stats->tombstones = self->store_stats.tombstones;
     stats->expiring = self->store_stats.expiring;
     stats->expired = self->store_stats.expired;
+    stats->known_resends = self->store_stats.known_resends;
+    stats->resend_window = self->store_stats.resend_window;
     stats->hints_stored = self->store_stats.hints_stored;
     stats->hints_delivered = self->store_stats.hints_delivered;
     stats->hints_refused = self->store_stats.hints_refused;
