@@ -3,7 +3,6 @@
 #include "attempts.h"
 
 #include "messages/memory.h"
-#include "overwrite.h"
 #include "cross_region.h"
 #include "actors/coordinator/load/memory_budget.h"
 #include "actors/coordinator/load/pings.h"
@@ -19,7 +18,6 @@ message_t *fanout_message (const coordinator_t *self, const operation_t *operati
         attempts_replicate (self, operation, node, slot, operation->write.state, now_us);
     replicate_t *replicate = &message->replicate;
     replicate->hint = hint;
-    replicate->checks = operation->write.overwrite.wanted;
     if (!hint)
         fence_fill (self, operation, &replicate->versions);
     return message;
@@ -243,7 +241,6 @@ bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *
     attempt->status = (status_t) reply->status;
     if (stored) {
         attempt->result = attempt->hint ? RESULT_HINTED : RESULT_STORED;
-        overwrite_note (operation, attempt, reply->covered);
         attempts_learn (self, attempt, PEER_HEALTH_FLUSH, message);
     } else if (attempt->status != STATUS_UNAVAILABLE ||
                fence_is_elsewhere (self, operation, attempt))

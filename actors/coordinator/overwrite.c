@@ -1,35 +1,9 @@
 /*  overwrite.c - see overwrite.h. */
 #include "overwrite.h"
 
-#include "attempts.h"
 #include "core/key/changes.h"
 #include "core/key/witness.h"
-
-/*  Returns how many local owners must confirm the write: a read quorum, and a majority. */
-static size_t s_need (const coordinator_t *self, const operation_t *operation)
-{
-    quorum_rule_t rule = quorum_rule (self->ring, &self->settings, operation->partition);
-    return rule.r > rule.n / 2u ? rule.r : rule.n / 2u + 1;
-}
-
-/*  Counts the distinct owners that have confirmed the write, or, with `awaited`, still may. */
-static size_t s_count (const coordinator_t *self, const operation_t *operation, bool awaited)
-{
-    const quorum_t *quorum = &operation->quorum;
-    uint64_t nodes[LIMIT_ATTEMPTS_COUNT];
-    size_t count = 0;
-    for (size_t i = 0; i < quorum->count; i++) {
-        const attempt_state_t *owner = &quorum->items[i];
-        bool counts = !owner->hint && !owner->unready && !quorum_is_remote (quorum, owner->slot) &&
-                      ((operation->write.overwrite.covered >> owner->slot & 1) ||
-                       (awaited && attempts_counts_on (self, owner)));
-        for (size_t k = 0; k < count && counts; k++)
-            counts = nodes[k] != owner->unit;
-        if (counts)
-            nodes[count++] = owner->unit;
-    }
-    return count;
-}
+#include "lookup.h"
 
 /*  Returns true if a read of the key would ask only local owners, and no slot opens or closes. */
 static bool s_reads_locally (const coordinator_t *self, const operation_t *operation)
@@ -47,10 +21,8 @@ bool overwrite_open (const coordinator_t *self, operation_t *operation)
     overwrite_t *overwrite = &operation->write.overwrite;
     if (!overwrite->wanted)
         return true;
-    size_t need = s_need (self, operation);
-    return operation->write.repeats.may_have_twin ||
-           (s_reads_locally (self, operation) && operation->need >= need &&
-            s_count (self, operation, true) >= need);
+    overwrite->has_read = s_reads_locally (self, operation) && lookup_is_quorum (operation);
+    return overwrite->has_read || operation->write.repeats.may_have_twin;
 }
 
 /*  Returns the end of the lease on this node's clock. */
@@ -79,22 +51,10 @@ void overwrite_describe (const coordinator_t *self, const operation_t *operation
     mint->insists = operation->write.repeats.may_have_twin;
 }
 
-void overwrite_note (operation_t *operation, const attempt_state_t *attempt, bool covered)
+void overwrite_note (operation_t *operation, const attempt_state_t *home, bool replaced)
 {
     overwrite_t *overwrite = &operation->write.overwrite;
-    if (!overwrite->wanted || attempt->hint || attempt->unready ||
-        quorum_is_remote (&operation->quorum, attempt->slot))
-        return;
-    overwrite->covered |= (uint16_t) (covered << attempt->slot);
-    /* The home's own acknowledgement follows its `replaced`, and does not repeat it. */
-    overwrite->doubted |= !(overwrite->covered >> attempt->slot & 1);
-}
-
-static bool s_may_confirm (const operation_t *operation)
-{
-    const write_part_t *write = &operation->write;
-    return write->overwrite.wanted && !write->overwrite.doubted && !write->repeats.may_have_twin &&
-           operation->edition == 0;
+    overwrite->replaced = overwrite->has_read && replaced && lookup_informs (operation, home);
 }
 
 static uint64_t s_safe_us (const operation_t *operation)
@@ -108,22 +68,12 @@ bool overwrite_is_early (const operation_t *operation, uint64_t now_us)
            now_us < s_safe_us (operation);
 }
 
-bool overwrite_wait (const coordinator_t *self, operation_t *operation, uint64_t now_us)
+bool overwrite_wait (operation_t *operation, uint64_t now_us)
 {
-    if (overwrite_is_early (operation, now_us)) {
-        operation_wake (operation, s_safe_us (operation));
-        return true;
-    }
-    if (!s_may_confirm (operation))
+    if (!overwrite_is_early (operation, now_us))
         return false;
-    size_t need = s_need (self, operation);
-    return s_count (self, operation, false) < need && s_count (self, operation, true) >= need;
-}
-
-bool overwrite_has_replaced (const coordinator_t *self, const operation_t *operation)
-{
-    return s_may_confirm (operation) &&
-           s_count (self, operation, false) >= s_need (self, operation);
+    operation_wake (operation, s_safe_us (operation));
+    return true;
 }
 
 /*  Returns the index of the first sibling from `from` on that the floor does not cover, or their

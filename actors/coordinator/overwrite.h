@@ -1,9 +1,10 @@
-/*  overwrite.h - a write with `replace`: it replaces what its home has, so that its client need
- *  not read first. replica/write/own_context.h has the replicas' part.
+/*  overwrite.h - a write with `replace`: it replaces what the key has, so that its client need not
+ *  read first. replica/write/own_context.h has the home's part.
  *
- *  The home may have missed writes. So each owner says in its acknowledgement whether the new state
- *  covers all that it has. If r owners say so, a read would have found no more, and the reply has
- *  `replaced`. Otherwise the client reads the key, and writes again if that shows more.
+ *  The home may have missed writes, so the write begins with a lookup (lookup.h). If r owners have
+ *  answered that, a read would have found no more, and the reply has `replaced`. Otherwise a first
+ *  try is refused, and its client reads the key. So a write that others have seen need not be
+ *  stored again, which would undo their later writes.
  *
  *  A late mint would replace writes that were made after the client's reply. So a home uses its own
  *  context only during a lease, which begins when the client sends the request. If a write may have
@@ -20,21 +21,19 @@
 #define OVERWRITE_WAIT_MS LIMIT_REPLACE_WAIT_MS
 static_assert (OVERWRITE_WAIT_MS > OVERWRITE_LEASE_MS, "no first try outlasts the wait");
 
-/*  Call it after attempts_open. Returns false if the write must be refused, because its
- *  acknowledgements could not replace a read. A resend always passes, to store its witness. */
+/*  Call it after the lookup. Returns false if the write must be refused, because that could not
+ *  replace a read. A resend always passes, to store its witness. */
 bool overwrite_open (const coordinator_t *self, operation_t *operation);
 /*  Sets the lease in a mint that goes to `node`. Call it after repeats_describe. */
 void overwrite_describe (const coordinator_t *self, const operation_t *operation, uint64_t node,
                          uint64_t now_us, mint_t *mint);
-/*  Notes the `replaced` of a home, or the `covered` of a node that has stored the state. */
-void overwrite_note (operation_t *operation, const attempt_state_t *attempt, bool covered);
+/*  Takes the `replaced` of the home that has minted. */
+void overwrite_note (operation_t *operation, const attempt_state_t *home, bool replaced);
 
 /*  Returns true while another try may still use its lease. The write must not succeed then. */
 bool overwrite_is_early (const operation_t *operation, uint64_t now_us);
-/*  Returns true if a write that has w acknowledgements should still wait, either until the leases
- *  of its other tries end, or until more owners confirm it. It requests a tick for the first. */
-bool overwrite_wait (const coordinator_t *self, operation_t *operation, uint64_t now_us);
-bool overwrite_has_replaced (const coordinator_t *self, const operation_t *operation);
+/*  Like overwrite_is_early, and requests a tick for the end of the leases. */
+bool overwrite_wait (operation_t *operation, uint64_t now_us);
 
 /*  Returns true if a read has found nothing but what the write with the context `floor` has made or
  *  replaced. The versions of its other tries count as its own. */

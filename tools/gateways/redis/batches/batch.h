@@ -31,7 +31,8 @@ typedef struct {
     bool catching_up;   /* A reply has said that the key's owners are catching up. */
     bool bypasses_turn; /* It has begun while the key waited for its turn. */
     fast_path_t fast_path;
-    bool reads_all_items;   /* A narrow read was refused, or is not enough. */
+    bool completes;       /* Its `replace` is stored, and was sent again for what it has missed. */
+    bool reads_all_items; /* A narrow read was refused, or is not enough. */
     bool may_skip_renewals; /* See lazy_renewal.h. */
     key_copy_t copy;
     job_list_t taken; /* the jobs that have run */

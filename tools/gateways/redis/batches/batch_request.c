@@ -34,10 +34,16 @@ static void s_on_reply (order_t *order)
 
 bool batch_request_is_abandoned (const batch_t *self)
 {
-    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
-        if (job->changed && lanes_is_abandoned (job))
+    bool abandoned = false;
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
+        if (lanes_is_abandoned (job))
+            abandoned |= job->changed;
+        else if (abandoned && !(job->changed && action_class (&job->action) == ACTION_SET))
             return true;
-    return false;
+        else
+            abandoned = false;
+    }
+    return abandoned;
 }
 
 static bool s_is_withdrawn (const order_t *order)

@@ -19,7 +19,8 @@
 /*  Sends `request` with the quorum of the batch's method. `done` gets the outcome. */
 void batch_request_send (batch_t *self, cw_op_t op, void (*done) (order_t *));
 
-/*  Returns true if the write has a change of a client that has given up (lanes.h). */
+/*  Returns true if the write has a change of a client that has given up (lanes.h). A change does
+ *  not count if a waiting client's SET replaces it before any other command sees it. */
 bool batch_request_is_abandoned (const batch_t *self);
 /*  Returns true if the present request is a decided write, that is, a compare-and-swap. */
 bool batch_request_is_decided_write (const batch_t *self);

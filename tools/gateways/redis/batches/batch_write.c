@@ -58,19 +58,40 @@ static void s_repeat_after_store (batch_t *self)
     s_repeat_with_read (self);
 }
 
-/*  Handles the get that tells whether a write without a read has replaced all that the key had. */
+static void s_on_write_reply (order_t *order);
+
+/*  Sends a stored `replace` again. It has no context, because the key's floor covers the write by
+ *  now, and would make the nodes take it for a new one (witness_next_id). */
+static void s_complete (batch_t *self)
+{
+    request_t *write = &self->request;
+    self->completes = true;
+    batch_note_maybe_stored (self);
+    batch_clear_request (self);
+    key_copy_write (&self->copy, (int) lanes_max_wait_ms (self->queue), write);
+    GIVE (request, write, context, (bytes_t){0});
+    GIVE (request, write, put_id, bytes_view (self->put_id, sizeof self->put_id));
+    GIVE (request, write, replace, true);
+    GIVE (request, write, again, true);
+    batch_request_send (self, CW_WRITE, s_on_write_reply);
+}
+
+/*  Handles the get that tells whether a write without a read has replaced all that the key had. If
+ *  not, the write is sent again under its put_id. It then removes only older data, whereas a new
+ *  write would undo those that have followed it. */
 static void s_on_check_reply (order_t *order)
 {
-    assert (((batch_t *) order)->fast_path != FAST_PATH_NONE);
+    batch_t *self = (batch_t *) order;
+    assert (self->fast_path == FAST_PATH_REPLACE);
     bool replaced_all = order->decoded && order->decoded->reply.got.covered;
     data_conclude (order->decoded, NULL, NULL);
     if (replaced_all)
-        batch_end ((batch_t *) order);
+        batch_end (self);
+    else if (self->completes)
+        s_repeat_after_store (self);
     else
-        s_repeat_after_store ((batch_t *) order);
+        s_complete (self);
 }
-
-static void s_on_write_reply (order_t *order);
 
 static bool s_has_increment (const batch_t *self)
 {
@@ -106,18 +127,22 @@ static void s_resend (batch_t *self)
 }
 
 /*  Returns true if a write of unknown outcome has a client that has left, and the jobs of the
- *  other clients may run again. They may if each of their writes is a SET without a condition, as
- *  it replaces what it has stored. No read may precede it, because that could see the write. */
+ *  other clients may run again. They may if each of their writes is a SET without a condition, and
+ *  the last write is a SET of a client that has left: nothing of theirs can be stored then. No read
+ *  may precede such a SET, because that could see the write. */
 static bool s_others_may_rerun (const batch_t *self)
 {
-    bool has_read = false;
+    bool has_read = false, may_be_stored = false;
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
-        if (job->changed && !lanes_is_abandoned (job) &&
-            (has_read || action_class (&job->action) != ACTION_SET))
+        bool sets = action_class (&job->action) == ACTION_SET;
+        if (job->changed && !lanes_is_abandoned (job) && (has_read || !sets))
             return false;
+        if (job->changed)
+            may_be_stored = !lanes_is_abandoned (job) || (may_be_stored && !sets);
         has_read |= !job->changed;
     }
-    return !batch_request_is_decided_write (self) && batch_request_is_abandoned (self);
+    return !may_be_stored && !batch_request_is_decided_write (self) &&
+           batch_request_is_abandoned (self);
 }
 
 /*  Why a write was not stored, or may not have been. */
