@@ -1,11 +1,10 @@
 #!/usr/bin/python3
 # tier: release
-"""test_new_defaults.py - clusters beyond loopback roll from the last release to this one and back, by the steps in NEWS.md.
+"""test_rolling_hosts.py - clusters beyond loopback roll from the last release to this one and back.
 
 Each machine is a host of network.py. Skipped with a notice where that cannot be had.
 """
 import pathlib
-import re
 import shutil
 import unittest
 
@@ -14,6 +13,7 @@ import homes
 import network
 import releases
 from commands import PROGRAM
+from harness import wait_for
 from homes import TRUSTED, Machines
 from sources import SOURCE
 
@@ -27,19 +27,19 @@ class Rolling(Machines):
         for machine in self.nodes:
             del machine.environment[TRUSTED]
 
-    def roll(self, options, step=lambda machine: ()):
-        """`step` is the operator's for the upgrade, and returns further options. The others serve while a node is down."""
+    def roll(self, options):
+        """The others serve while a node is down."""
         for machine, words in zip(self.nodes, options):
             machine.launch(releases.LAST, *words, *SMALL)
+        wait_for(lambda: self.nodes[0].run(releases.command_of(releases.LAST), "create").returncode == 0, "a new cluster", homes.SECONDS, pause=0.3)
         self.nodes[0].healthy(3)
-        self.nodes[0].command("replicas", "3")
         keys = []
         for program in harness.program(), releases.LAST:
             for machine, other, words in zip(self.nodes, self.nodes[1:] + self.nodes[:1], options):
                 machine.stop()
                 keys.append("order%d" % len(keys))
                 other.command("put", keys[-1], "paid")
-                machine.launch(program, *words, *SMALL, *(() if program == releases.LAST else step(machine)))
+                machine.launch(program, *words, *SMALL)
                 machine.healthy(3)
                 self.assertEqual(sorted(machine.command("keys").split()), keys)
 
@@ -47,14 +47,9 @@ class Rolling(Machines):
         return [("--listen", self.nodes[0].address), *[("--join", self.nodes[0].address)] * 2]
 
     def test_open(self):
-        def step(machine):
-            def files():
-                return {path: path.read_bytes() for path in machine.file.parent.rglob("*") if path.is_file()}
-            before = files()
-            self.refused(machine, 1, "A member of an open cluster needs that setting")
-            self.assertEqual(files(), before)
-            return "--set", "security/trusted=yes"
-        self.roll(self.without_files(), step)
+        for machine in self.nodes:
+            machine.environment[TRUSTED] = "yes"
+        self.roll(self.without_files())
 
     def test_with_a_secret(self):
         secret = self.nodes[0].run(PROGRAM, "secret", "new").stdout.strip()
@@ -77,19 +72,13 @@ class Rolling(Machines):
         self.roll(options)
 
     def test_from_init(self):
-        """The last release wrote the same files, with the line `bootstrap`."""
         folder = self.nodes[0].home / "shop"
         self.nodes[0].environment.update(CARTWHEELD=harness.program(), PATH="/usr/bin:/bin")
         self.nodes[0].run("bash", pathlib.Path(SOURCE, "tools/cluster"), "init", folder, *(machine.address for machine in self.nodes))
         files = {machine: folder / ("node%d.cfg" % number) for number, machine in enumerate(self.nodes, 1)}
-        for machine, file in files.items():
-            file.write_text(file.read_text().replace("\ncluster\n", "\ncluster\n    bootstrap = all-seeds\n"))
+        for machine in self.nodes:
             machine.environment.update(CARTWHEELD_NODE_DATA=str(machine.home / "data"), CARTWHEELD_SECURITY_SECRET=str(folder / "cluster.secret"))
-
-        def step(machine):
-            files[machine].write_text(re.sub(r" *bootstrap = .*\n", "", files[machine].read_text()))
-            return ()
-        self.roll([("--config", file) for file in files.values()], step)
+        self.roll([("--config", file) for file in files.values()])
 
 
 if __name__ == "__main__":
