@@ -70,8 +70,6 @@ def main() -> None:
         due = time.monotonic() + 1
         while (now := time.monotonic()) < due and stream.poll(int(1000 * (due - now))):
             stats = msgpack.unpackb(stream.recv_multipart()[1])
-            if "spreads" not in stats:  # The node's release is too old.
-                continue
             counts = counts_of(stats)
             # The first event of a node only tells where its counts begin.
             window.append((counts.heard, *growth(latest.get(stats["node"], counts), counts)))

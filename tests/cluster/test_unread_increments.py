@@ -129,7 +129,7 @@ class OneVersion(Race):
             context = client.op("get", key=key, **options)["context"]
             client.op("write", key=key, context=context, changes=[{"op": "put", "value": b"100"}])
         for form, implied in (({}, b"107"), ({"fields": True, "times": True, "newest": True}, b"100"),
-                              ({"only": [b""], "prefixes": [b"p"], "newest": True}, b"100")):
+                              ({"only": [b""], "prefixes": [b"p"], "newest": True}, b"107")):
             for said, wanted in ({}, implied), ({"overrules": False}, b"107"), ({"overrules": True}, b"100"):
                 self.assertEqual(self.race(lambda key: write(key, {**form, **said})), wanted, (form, said))
 

@@ -66,8 +66,7 @@ typedef struct {
  *  NULL. */
 cluster_monitor_t *cluster_monitor_new (const options_t *options, const monitor_plan_t *plan);
 /*  For a page or a backup. They report only while no given node is a member, or for a day after
- *  `damaged`, because an older `status` lists each report as a gateway. In the first case, each
- *  round also yields a search with one reply.
+ *  `damaged`. In the first case, each round also yields a search with one reply.
  *
  *  `name` is that of member_file_open, and `address` begins with web:// or backup://. Without
  *  discovery, or if no thread can start, this monitor does nothing. The second is logged. */

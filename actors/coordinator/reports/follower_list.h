@@ -44,8 +44,8 @@ follower_status_list_t follower_list_report (const follower_list_t *self, uint64
 bool follower_list_note_gateway (follower_list_t *self, bytes_t report, uint64_t user,
                                  uint64_t now_us);
 /*  Gives `status` its `gateways`, and `more_gateways` if they do not fit. The rows own their texts.
- *  Programs before 0.13.0 and Sentinel groups read only `gateways`. So that list prefers the
- *  running members of groups, and then the latest reports. */
+ *  Sentinel groups read only `gateways`. So that list prefers the running members of groups,
+ *  and then the latest reports. */
 void follower_list_report_gateways (const follower_list_t *self, uint64_t now_us,
                                     status_reply_t *status);
 

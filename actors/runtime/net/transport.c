@@ -52,8 +52,7 @@ struct transport {
 
 /*  The bounds of what an actor exchanges with other nodes. */
 
-/*  Sent messages leave room for CURVE's overhead within the limits, as those of the previous
- *  release do. */
+/*  Sent messages leave room for CURVE's overhead within the limits. */
 #define GOSSIP_BYTES (LIMIT_GOSSIP_FRAME_BYTES - LIMIT_SEAL_BYTES)
 #define FRAGMENT_BYTES (LIMIT_FRAGMENT_BYTES - LIMIT_SEAL_BYTES)
 

@@ -618,7 +618,7 @@ Test (proposer, a_busy_key_is_left_without_an_open_promise)
     s_close (&owners);
 }
 
-/*  A node of the last release sends such a commit, and may then propose under the promise. */
+/*  Folders of 0.13.0 may have such a commit, and a proposal under its promise. */
 Test (proposer, a_get_closes_a_promise_that_came_with_a_commit)
 {
     owners_t owners;

@@ -93,5 +93,5 @@ def shown(versions, end=None):
 
 def read_state(reply):
     """The state in a reply to `get` with `whole`."""
-    parts = [msgpack.unpackb(reply[name], use_list=False) for name in ("object", "ended") if name in reply]
-    return State(parts[0][0], {one[0]: one for part in parts for one in part[1]}.values())
+    context, versions, *_ = msgpack.unpackb(reply["object"], use_list=False)
+    return State(context, versions)

@@ -2,7 +2,6 @@
 #include "whole_key.h"
 
 #include "core/hash.h"
-#include "core/key/expired_part.h"
 
 unsigned whole_key_read_quorum (const status_reply_t *view, unsigned given)
 {
@@ -15,7 +14,7 @@ int whole_key_decode (bytes_t frame, whole_key_t *result)
     *result = (whole_key_t){0};
     get_reply_t *got = &result->reply;
     if (codec_decode (&get_reply_schema, frame, got, NULL) != 0 || !HAS (get_reply, got, object) ||
-        expired_part_join (got) != 0 || object_decode (got->object, &result->object) != 0)
+        object_decode (got->object, &result->object) != 0)
         return -1;
     if (object_live (&result->object) > 0)
         result->digest = HAS (get_reply, got, digest) ? got->digest : hash_bytes (got->object);

@@ -6,7 +6,6 @@
 
 #include "entry_batch.h"
 #include "core/key/contents.h"
-#include "core/key/expired_part.h"
 #include "messages/memory.h"
 #include "tools/cli/pipeline.h"
 #include "tools/common/progress_bar.h"
@@ -411,9 +410,7 @@ static command_exit_t s_take_large (loader_t *self, job_t *job, const completion
     if (codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
         return command_fail_reply ("it has no list of values");
     job->part = 0;
-    int rc = expired_part_join (&got);
-    if (rc == 0)
-        rc = contents_set_count (got.object, s_entry (job)->field, s_entry (job)->count,
+    int rc = contents_set_count (got.object, s_entry (job)->field, s_entry (job)->count,
                                  self->limits.draft, s_now_ms (self), &job->parts);
     codec_clear (&get_reply_schema, &got);
     return rc == 0 ? COMMAND_DONE : command_fail_reply ("a key's state cannot be decoded");

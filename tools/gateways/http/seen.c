@@ -2,7 +2,6 @@
 #include "seen.h"
 
 #include "client/dispatch/dispatcher.h"
-#include "core/key/expired_part.h"
 #include "core/hash.h"
 #include "core/key/counter_share.h"
 #include "core/key/short_context.h"
@@ -33,8 +32,7 @@ static int s_open (seen_t *self, cw_bytes_t key, cw_bytes_t context)
 static int s_take_state (seen_t *self, const cw_call_t *get)
 {
     if ((get->status != CW_OK && get->status != CW_NOT_FOUND) ||
-        codec_decode (&get_reply_schema, s_view (get->result.reply), &self->got, NULL) ||
-        expired_part_join (&self->got))
+        codec_decode (&get_reply_schema, s_view (get->result.reply), &self->got, NULL))
         return -1;
     return HAS (get_reply, &self->got, object) ? object_decode (self->got.object, &self->state)
                                                : -1;

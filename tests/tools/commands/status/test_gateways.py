@@ -62,7 +62,7 @@ class Gateways(ClusterCase):
         status = json.loads(status_after(300, "--json"))
         self.assertEqual(sorted(one["address"] for one in status["gateways"]), sorted(addresses[:300]))
         self.assertEqual(status.keys() & {"more_gateways", "gateways_limit_warning"}, set())
-        self.assertEqual(len(ask(cluster[1], SECONDS, op="status")["gateways"]), 64, "0.12.0 refuses a longer list")
+        self.assertEqual(len(ask(cluster[1], SECONDS, op="status")["gateways"]), 64, "the others are in more_gateways")
         wait_for(lambda: "warning: the node %s has reached its limit of 512 gateways" % cluster[1].name in status_after(513), "the warning", SECONDS)
 
     def test_a_secure_node_needs_credentials_and_a_report_is_no_use_of_them(self):
