@@ -157,7 +157,7 @@ class EmptyFolders(ClusterCase):
         self.assertEqual({reply["status"] for _, reply in cluster.bulk(cluster[0], ({"op": "get", "key": key} for key in LATE))}, {"ok"})
 
     @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
-    def test_one_upgraded_member_refuses_for_the_last_release(self) -> None:
+    def test_a_member_of_the_last_release_refuses_too(self) -> None:
         cluster = self.new_cluster(4, partitions=PARTITIONS, seeds=seeds_all)
         cluster[0].program = releases.LAST
         cluster.start()

@@ -59,8 +59,8 @@ class ReleasedClients(harness.Case):
         cluster, token = self.begin()
         old = releases.command_of(releases.LAST)
         command = functools.partial(self.output, old, "--timeout", "30000", CARTWHEEL_TOKEN=token)
-        wire = RedisGateway(self, [], executable=old, env=environment(CARTWHEEL_TOKEN=token)).connect()
-        http = self.enterContext(Gateway(arguments=("--timeout", "30000"), executable=old, env={"CARTWHEEL_TOKEN": token}))
+        wire = RedisGateway(self, [], "--no-password", executable=old, env=environment(CARTWHEEL_TOKEN=token)).connect()
+        http = self.enterContext(Gateway(arguments=("--timeout", "30000", "--no-password"), executable=old, env={"CARTWHEEL_TOKEN": token}))
         path = releases.python_client(self.enterContext(tempfile.TemporaryDirectory(prefix="cartwheel-")))
         python = functools.partial(self.output, sys.executable, "-c", PYTHON, CARTWHEEL_TOKEN=token, PYTHONPATH=path)
         written = []
