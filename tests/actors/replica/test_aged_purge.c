@@ -5,6 +5,7 @@
 #include "actors/replica/purge/tombstones.h"
 #include "core/hash.h"
 #include "core/hlc.h"
+#include "core/key/delete_grace.h"
 #include "core/key/key_expiry.h"
 #include "core/key/paxos.h"
 
@@ -531,4 +532,68 @@ Test (aged_purge, a_delete_keeps_its_grace_when_the_key_is_briefly_reused)
         s_expect_due (&rig, rows[i].stays_s + AGE_S);
         rig_close (&rig);
     }
+}
+
+/*  A value of that age, whose own expiry time is so far ahead. */
+static void s_put_aged (rig_t *rig, uint64_t age_ms, uint64_t lives_s)
+{
+    uint64_t now_ms = rig->drive.wall_ms;
+    sibling_t value = {.dot = {7, 2},
+                       .hlc = hlc_at (now_ms - age_ms, 0),
+                       .ends = lives_s == NEVER ? 0 : now_ms + lives_s * 1000};
+    object_t object = {.context.vv = {&value.dot, 1}, .siblings = {&value, 1}};
+    s_send (rig, object_encode (&object), false);
+}
+
+/*  Replaces the value of s_put_aged here by one that lives for a second, and then removes that. */
+static void s_shorten (rig_t *rig)
+{
+    message_t *message = rig_mint (rig, "closed", &(context_t){.vv = {&(dot_t){7, 2}, 1}});
+    message->mint.ends = rig->drive.wall_ms + 1000;
+    context_t written = rig_minted (rig, message);
+    s_send (rig, object_encode (&(object_t){.context = written}), false);
+    context_clear (&written);
+}
+
+Test (aged_purge, a_key_that_is_made_to_end_sooner_waits_for_its_former_end)
+{
+    static const struct {
+        uint64_t age_ms, lives_s, stays_s;
+    } rows[] = {{DELETE_GRACE_NEW_MS, NEVER, DAY_S},
+                {DELETE_GRACE_NEW_MS, UINT64_C (14) * DAY_S, DAY_S},
+                {DELETE_GRACE_NEW_MS, 3600, 3600},
+                {DELETE_GRACE_NEW_MS, 30, 1},         /* A tombstone outlasts that anyway. */
+                {DELETE_GRACE_NEW_MS - 1, NEVER, 1}}; /* A new version is owed nothing. */
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        rig_t rig;
+        s_open (&rig);
+        s_put_aged (&rig, rows[i].age_ms, rows[i].lives_s);
+        s_shorten (&rig);
+        s_expect_due (&rig, rows[i].stays_s + AGE_S);
+        rig_close (&rig);
+    }
+}
+
+Test (aged_purge, a_delete_keeps_the_grace_at_a_home_that_has_missed_a_persist)
+{
+    rig_t rig;
+    s_open (&rig);
+    s_put (&rig, 2, 30);
+    context_t persisted = {.vv = {&(dot_t){7, 3}, 1}};
+    message_t *message = rig_mint (&rig, "", &persisted);
+    message->mint.remove = true;
+    message->mint.key_ends = NEVER;
+    rig_ask (&rig, message);
+    drive_kind (&rig.drive, EVENT_DRAINED);
+    s_expect_due (&rig, DAY_S + AGE_S);
+    rig_close (&rig);
+}
+
+Test (aged_purge, a_home_that_has_missed_the_replaced_value_gives_the_whole_grace)
+{
+    rig_t rig;
+    s_open (&rig);
+    s_shorten (&rig);
+    s_expect_due (&rig, DAY_S + AGE_S);
+    rig_close (&rig);
 }

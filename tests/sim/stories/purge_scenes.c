@@ -3,6 +3,7 @@
 
 #include "actors/replica/replica_state.h"
 #include "simulator/clocks.h"
+#include "core/key/delete_grace.h"
 #include "core/key/key_expiry.h"
 #include "simulator/disk_faults.h"
 #include "simulator/names.h"
@@ -242,6 +243,51 @@ static void s_play_import (sim_t *sim)
 bool purge_scenes_import (scenario_t *plan)
 {
     return s_plan_brief (plan, s_play_import);
+}
+
+static void s_end_at_once (sim_t *sim)
+{
+    const node_t *home = scene_owner (sim, 0);
+    scene_ask (sim, home, OP_PUT, scene_value ("new"));
+    scene_ask (sim, home, OP_EXPIRE, scene_expiring ((request_t){0}, 1));
+    scene_pass (sim, 3 * PURGE_S);
+    if (!scene_owners_have (sim, SCENE_NOTHING))
+        sim_fail (sim, "purged", "a key that got its expiry time at once leaves a tombstone");
+}
+
+typedef enum { SOONER_EXPIRE, SOONER_PUT, SOONER_MISSED, SOONER_COUNT } sooner_t;
+
+static void s_play_sooner (sim_t *sim)
+{
+    node_t *home = scene_owner (sim, 0), *other = scene_owner (sim, 1);
+    sooner_t way = (sooner_t) (sim->plan.seed % SOONER_COUNT);
+    request_t export = {0}, import = {0};
+    GIVE (request, &export, whole, true);
+    s_end_at_once (sim);
+    scene_all_work (sim, "all", false);
+    scene_cut (sim, home, way == SOONER_MISSED);
+    scene_pass (sim, DOWN_S);
+    const get_reply_t *put = scene_ask (sim, other, OP_PUT, scene_value ("old"));
+    GIVE (request, &import, object, bytes_lend (scene_ask (sim, other, OP_GET, export)->object));
+    scene_pass (sim, DELETE_GRACE_NEW_MS / 1000 + 1);
+    scene_reach (sim, (scene_record (sim, home) == SCENE_NOTHING) == (way == SOONER_MISSED),
+                 "the home has the value, unless it was cut off");
+    if (way == SOONER_EXPIRE)
+        scene_ask (sim, home, OP_EXPIRE, scene_expiring ((request_t){0}, 1));
+    else
+        scene_ask (sim, home, OP_PUT,
+                   scene_alone (scene_expiring (scene_value_after ("brief", put), 1)));
+    scene_cut (sim, home, false);
+    scene_all_work (sim, "all", true);
+    scene_pass (sim, 3 * PURGE_S);
+    scene_reach (sim, scene_record (sim, home) != SCENE_VALUE, "the key has ended");
+    scene_ask (sim, home, OP_RESTORE, import);
+    s_check_deleted (sim);
+}
+
+bool purge_scenes_sooner (scenario_t *plan)
+{
+    return s_plan_brief (plan, s_play_sooner);
 }
 
 static void s_play_older_copy (sim_t *sim)

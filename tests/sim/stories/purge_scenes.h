@@ -27,6 +27,11 @@ bool purge_scenes_lost_log (scenario_t *plan);
  *  moment in between. */
 bool purge_scenes_import (scenario_t *plan);
 
+/*  The copy is an export of a lasting value, whose key is then made to end in a second: by
+ *  `expire`, by a put, or by a put at an owner that has missed the value. Before that, the key
+ *  gets an expiry time at once, like that of a rate limit, and must leave no tombstone. */
+bool purge_scenes_sooner (scenario_t *plan);
+
 /*  The copy is a node's old folder, and its value was dated by clocks that were ahead. The node
  *  starts twice on it without reaching a member, and must keep the put that it takes then. */
 bool purge_scenes_older_copy (scenario_t *plan);

@@ -551,6 +551,7 @@ static const story_t s_stories[] = {
     {"create", 0, two_clusters_direct_create},
     {"any-order", 0, any_order_direct},
     {"purge-two-copies", 0, purge_scenes_two_copies},
+    {"purge-sooner", 0, purge_scenes_sooner},
 };
 
 const story_t *stories_at (size_t index)
