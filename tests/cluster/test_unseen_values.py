@@ -34,6 +34,27 @@ class UnseenValues(ClusterCase):
         cluster.wait_ready()
         self.assertEqual(self.values(far, r=2, strict=True), [b"bread butter", b"milk eggs"])
 
+    def test_it_stays_although_a_read_with_a_fallback_has_presumed_its_witness(self):
+        cluster = self.new_cluster(4, n=3, r=2, w=2).start()
+        self.write(cluster[0], b"order", w=3, strict=True)
+        asked = self.client_of(cluster[0]).op("get", key=KEY, r=3, explain=True)["explain"]
+        names = {one["node"] for one in asked if one["role"] == "owner"}
+        home, *far = (node for node in cluster.nodes if node.name in names)
+        fallback, = (node for node in cluster.nodes if node.name not in names)
+        cluster.kill(far)
+        for node in far:
+            cluster.wait_down(node)
+        self.write(home, b"order, paid", context=self.client_of(home).op("get", key=KEY)["context"])
+        note = self.write(home, b"note")
+        cluster.kill([home, fallback])
+        for node in far:
+            node.launch()
+        for node in far:
+            node.wait_ready()
+        harness.wait_for(lambda: self.client_of(far[0]).op("get", key=KEY, strict=True)["status"] == "ok", "a read of both owners", 60)
+        self.assertEqual(self.client_of(far[0]).op("delete", key=KEY, context=note)["status"], "ok")
+        self.assertEqual(self.values(far[0], strict=True), [b"order"])
+
     @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
     def test_such_contexts_pass_between_this_version_and_the_last_release(self):
         cluster = self.new_cluster(2, n=2, r=2, w=2)

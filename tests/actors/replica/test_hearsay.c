@@ -6,6 +6,7 @@
 #include "core/key/counter_share.h"
 #include "core/key/hearsay.h"
 #include "core/key/short_context.h"
+#include "core/key/witness.h"
 
 #define PHONE 77u
 #define MILK ((dot_t){PHONE, 5})
@@ -135,6 +136,30 @@ Test (hearsay, the_expiry_time_and_the_increments_stay_with_the_value)
     }
     s_clear (&kept);
     rig_close (&rig);
+}
+
+Test (hearsay, a_value_does_not_go_with_a_witness_that_the_context_covers_unseen)
+{
+    const sibling_t milk = {.dot = MILK, .put_id = bytes_text ("0123456789abcdef")};
+    const dot_t witness = witness_dot (milk.put_id, milk.field);
+    for (unsigned way = 0; way < 4; way++) {
+        rig_t rig;
+        kept_t kept = s_put_beside_eggs ();
+        context_add (&kept.context, witness);
+        if (way & 1) /* The client has written beside the value before. */
+            context_except (&kept.context, MILK);
+        s_open (&rig, (dot_t){PHONE, 1});
+        s_merge (&rig, (sibling_t[]){milk}, 1);
+        s_write (&rig, way & 2 ? NULL : "butter", &kept);
+        cr_assert (s_has (&rig, MILK), "way %u: the value has gone with its witness", way);
+        cr_assert (hearsay_has (kept.hearsay, MILK), "way %u: the reply has lost its list", way);
+        s_write (&rig, "jam", &kept);
+        cr_assert (s_has (&rig, MILK), "way %u: the next write has removed it", way);
+        s_merge (&rig, &(sibling_t){.dot = EGGS}, 1);
+        cr_assert_eq (rig_siblings (&rig), 2, "only the eggs and the jam stay");
+        s_clear (&kept);
+        rig_close (&rig);
+    }
 }
 
 Test (hearsay, the_list_is_bounded_and_a_key_without_siblings_needs_none)

@@ -26,6 +26,7 @@ libstories_a_SOURCES = \
 	%D%/tidy_scenes.c %D%/tidy_scenes.h \
 	%D%/twin_scenes.c %D%/twin_scenes.h \
 	%D%/two_clusters.c %D%/two_clusters.h \
+	%D%/unseen_scenes.c %D%/unseen_scenes.h \
 	%D%/vote_scenes.c %D%/vote_scenes.h \
 	%D%/waiting_sessions.c %D%/waiting_sessions.h
 EXTRA_DIST += %D%/README.md

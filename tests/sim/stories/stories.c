@@ -35,6 +35,7 @@
 #include "simulator/turn_clients.h"
 #include "twin_scenes.h"
 #include "two_clusters.h"
+#include "unseen_scenes.h"
 #include "simulator/user_operator.h"
 #include "vote_scenes.h"
 #include "waiting_sessions.h"
@@ -552,6 +553,10 @@ static const story_t s_stories[] = {
     {"any-order", 0, any_order_direct},
     {"purge-two-copies", 0, purge_scenes_two_copies},
     {"purge-sooner", 0, purge_scenes_sooner},
+    {"unseen-presumed", 0, unseen_scenes_presumed},
+    {"unseen-resent", 0, unseen_scenes_resent},
+    {"unseen-record", 0, unseen_scenes_record},
+    {"unseen-chain", 0, unseen_scenes_chain},
 };
 
 const story_t *stories_at (size_t index)
