@@ -21,7 +21,8 @@ uint64_t *successors_replaced (const sim_t *sim, uint32_t key, const call_t *rea
  *  unseen. */
 void successors_arrive (sim_t *sim, const node_t *self, const message_t *message);
 
-/*  Returns true if the exemption `unseen-value` explains why the put is missing. */
+/*  Returns true if the exemption `unseen-value` explains why the put is missing: a write may have
+ *  removed it unseen, or one of its successors. */
 bool successors_excuse (sim_t *sim, uint32_t put);
 
 #endif
