@@ -169,7 +169,8 @@
  *  member may have a write's last copy (actors/gossip/last_copy.h). */
 #define TAIL_welcome(F, L, R)                       \
     F (U32, last_copies, 0, LIMIT_PARTITIONS_COUNT) \
-    F (U64, asker, 0, UINT64_MAX) /* the id under which the receiver has asked; or 0 */
+    F (U64, asker, 0, UINT64_MAX) /* the id under which the receiver has asked; or 0 */ \
+    F (TEXT, down_nodes, 0, LIMIT_NAME_BYTES) /* as in quorum_rule_too_many_down; or empty */
 #define FIELDS_welcome(F, L, R)                                                 \
     R (hello, hello)                                                            \
     R (identity, identity) /* the cluster's; `node` is the receiver's new id */ \

@@ -157,7 +157,9 @@
     F (U64, heard_us, 0, UINT64_MAX) /* when its last frame came to gossip here; 0: not known */ \
     FIELDS_SAMPLES (F) \
     F (BOOL, empty_folder, 0, 1) /* as in member_status */ \
-    F (BOOL, last_copy, 0, 1) /* as in member_status */
+    F (BOOL, last_copy, 0, 1) /* as in member_status */ \
+    F (BOOL, too_many_down, 0, 1) /* as in member_status */ \
+    F (BOOL, found_down, 0, 1) /* It is not reachable, and has had its time to answer. */
 #define FIELDS_peer_status(F, L, R)       /* a peer, as gossip here sees it now */             \
     F (U64, node, 0, UINT64_MAX)                                                               \
     F (BOOL, reachable, 0, 1)                                                                  \

@@ -98,10 +98,12 @@ void announce_seen (gossip_t *self, role_id_t role, uint64_t sequence)
         self->announce.seen[role] = true;
 }
 
-static bool s_may_have_last_copy (const gossip_t *self, const watched_peer_t *peer)
+/*  Fills in what the removal of a peer that is down would risk. */
+static void s_note_risks (const gossip_t *self, peer_status_t *peer)
 {
-    return peer->settled && !peer->reachable &&
-           removal_vote_count_lost (self, peer->node, self->node) > 0;
+    peer->too_many_down = last_copy_too_many_down (self, peer->node, NULL);
+    peer->last_copy =
+        peer->too_many_down || removal_vote_count_lost (self, peer->node, self->node) > 0;
 }
 
 void announce_peers (gossip_t *self, effects_t *effects)
@@ -138,9 +140,10 @@ void announce_peers (gossip_t *self, effects_t *effects)
                                 .mark = peer->store_watermark,
                                 .awaited = hint_news_awaited (self, peer),
                                 .empty_folder = last_copy_holds_back (self, peer),
-                                .last_copy = s_listeners[i] == ROLE_COORDINATOR &&
-                                             s_may_have_last_copy (self, peer),
+                                .found_down = peer->settled && !peer->reachable,
                                 .wall_ms = peer_clock_wall_ms (peer, self->now_us)};
+            if (s_listeners[i] == ROLE_COORDINATOR && list->items[k].found_down)
+                s_note_risks (self, &list->items[k]);
         }
         message->peers.at_us = self->now_us;
         if (self->drain.draining && (self->used_capabilities & CAPABILITY_BRIEF))

@@ -99,6 +99,8 @@ class Complaints(harness.Case):
             sentences = [sentence for sentence in sentences if len(re.findall("[a-z]{3,}", sentence)) > 3]
             if sentences:
                 said += "%s\n%s\n" % (os.path.relpath(path, tools), "".join("    %s\n" % sentence.rstrip() for sentence in sentences))
+        shared = re.findall(r"(?m)^#define \w+[\s\\]+((?:%s[\s\\]+)+)" % TEXT, Path(SOURCE, "core/quorum_rule.h").read_text(encoding="utf-8"))
+        said += "../core/quorum_rule.h\n" + "".join("    %s\n" % readable("", text.replace("\\\n", "")) for text in shared)
         self.assertGreater(said.count("\n    "), 80)
         path = os.path.join(FOLDER, "sentences")
         if os.environ.get("WRITE"):

@@ -27,10 +27,11 @@ typedef struct {
 } plan_disk_t;
 
 /*  Fills all fields of the reply but its head; codec_clear (&plan_reply_schema, planned) frees
- *  them. `join`, `leave` and `lose` of the request may be absent. Returns false if they do not fit
- *  the ring: for example, a node that is no member leaves. `why` is then a sentence for the client
- *  that begins with the field's name, and `planned` is empty. */
-bool plan_make (const ring_t *ring, const request_t *request, const settings_t *settings,
-                plan_disk_t disk, plan_reply_t *planned, char *why, size_t size);
+ *  them. `join`, `leave` and `lose` of the request may be absent. Returns STATUS_BAD_REQUEST if
+ *  they do not fit the ring: for example, a node that is no member leaves. `why` is then a sentence
+ *  for the client that begins with the field's name, and `planned` is empty. STATUS_UNAVAILABLE is
+ *  similar, and means that the risk of a loss depends on members that may still answer. */
+status_t plan_make (const ring_t *ring, const request_t *request, const settings_t *settings,
+                    plan_disk_t disk, plan_reply_t *planned, char *why, size_t size);
 
 #endif

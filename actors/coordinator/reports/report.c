@@ -167,8 +167,10 @@ void report_plan (coordinator_t *self, operation_t *operation, const request_t *
                         .room = self->store_stats.room,
                         .low = self->store_stats.disk_low,
                         .keys = self->store_stats.keys};
-    if (!plan_make (self->ring, request, &self->settings, disk, &planned, why, sizeof why)) {
-        reply_failure (self, operation, effects, STATUS_BAD_REQUEST, "%s", why);
+    status_t status =
+        plan_make (self->ring, request, &self->settings, disk, &planned, why, sizeof why);
+    if (status != STATUS_OK) {
+        reply_failure (self, operation, effects, status, "%s", why);
         return;
     }
     REPLY (self, operation, plan_reply, &planned, STATUS_OK, effects);
@@ -235,6 +237,8 @@ static member_status_list_t s_member_statuses (coordinator_t *self, uint8_t refu
             GIVE (member_status, member, founder, true);
         if (ring_peer (ring, members[i].node)->last_copy)
             GIVE (member_status, member, last_copy, true);
+        if (ring_peer (ring, members[i].node)->too_many_down)
+            GIVE (member_status, member, too_many_down, true);
         GIVE (member_status, member, zone, bytes_lend (members[i].zone));
         if (ring_has_regions (ring))
             GIVE (member_status, member, region, region_shown (members[i].region));

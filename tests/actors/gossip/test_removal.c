@@ -83,6 +83,68 @@ Test (removal, only_of_a_member_that_does_not_answer)
     mesh_close (&mesh);
 }
 
+/*  node1 and node4 share a zone, and so no partition. node1 is down. */
+static void s_mourn_in_zones (mesh_t *mesh)
+{
+    mesh_open (mesh, 4, 16, 3);
+    mesh_seed_first (mesh);
+    for (size_t i = 0; i < 4; i++) {
+        settings_t *settings = &mesh->nodes[i].settings;
+        settings->r = settings->w = 2;
+        snprintf (settings->zone, sizeof settings->zone, "zone%zu", i % 3);
+        mesh_start (mesh, i);
+    }
+    cr_assert (mesh_settle (mesh, 0, 4, 15 * SECOND));
+    mesh_stop (mesh, 0);
+    mesh_run (mesh, 7 * SECOND);
+}
+
+/*  Asks node2 to remove node1 without consent to a loss. Returns true if the reply has `what`. */
+static bool s_spare_says (mesh_t *mesh, uint32_t patience_ms, const char *what)
+{
+    message_t *admin = message_new (MESSAGE_admin);
+    admin->admin = (admin_t){.op = OP_REMOVE,
+                             .node = bytes_copy ("node1", 5),
+                             .patience_ms = patience_ms,
+                             .replicated = true};
+    message_destroy (&mesh->nodes[1].answer);
+    mesh_tell (mesh, 1, ROLE_COORDINATOR, admin);
+    mesh_run (mesh, patience_ms * MS);
+    cr_assert_not_null (mesh->nodes[1].answer);
+    char text[LIMIT_SENTENCE_BYTES];
+    return strstr (hello_clean (mesh->nodes[1].answer->admin_reply.message, text), what) != NULL;
+}
+
+Test (removal, only_the_asked_node_judges_who_else_is_down)
+{
+    for (size_t blind = 1; blind < 3; blind++) {
+        mesh_t mesh;
+        s_mourn_in_zones (&mesh);
+        mesh.cut[blind][3] = mesh.cut[3][blind] = true;
+        mesh_run (&mesh, 7 * SECOND);
+        cr_assert_eq (s_spare_says (&mesh, 1000, "node1 and node4 may have the only"), blind == 1);
+        cr_assert_eq (removal_status (&mesh, 1), blind == 1 ? STATUS_UNAVAILABLE : STATUS_OK);
+        mesh_close (&mesh);
+    }
+}
+
+/*  A node that has just started may find the first member down before another has answered. */
+Test (removal, waits_for_a_member_that_may_still_answer)
+{
+    mesh_t mesh;
+    s_mourn_in_zones (&mesh);
+    gossip_t *gossip = mesh.nodes[1].drive.core;
+    watched_peer_t *peer = failure_detector_edit (&gossip->detector, mesh_id (&mesh, 3));
+    mesh.cut[1][3] = mesh.cut[3][1] = true;
+    mesh_run (&mesh, 10 * MS);
+    peer->settled = peer->reachable = false;
+    cr_assert (s_spare_says (&mesh, 500, "which members are down: try again"));
+    mesh.cut[1][3] = mesh.cut[3][1] = false;
+    s_spare_says (&mesh, 3000, "");
+    cr_assert_eq (removal_status (&mesh, 1), STATUS_OK);
+    mesh_close (&mesh);
+}
+
 Test (removal, not_while_another_member_reaches_it)
 {
     mesh_t mesh;

@@ -120,7 +120,11 @@ static void s_print_loads (const loads_t *loads)
 
 static void s_print_verdict (const plan_reply_t *planned, bool regions, uint32_t partitions)
 {
-    if (planned->last_copies > 0 && planned->lost == 0)
+    if (planned->down_nodes.size > 0) {
+        fputs ("Writes that only ", stdout);
+        print_escaped (stdout, planned->down_nodes, false);
+        puts (" have would be lost.");
+    } else if (planned->last_copies > 0 && planned->lost == 0)
         puts ("Writes that the remaining owners have missed would be lost.");
     puts (planned->lost      ? "Data would be lost."
           : planned->below_r ? "Some keys would have too few replicas for a read."

@@ -2,7 +2,7 @@
  *
  *  It reports whether data would be lost or requests refused, and asks for confirmation. Every
  *  reachable member is asked for a `plan`, and the worst forecast counts. One node may not know yet
- *  of a removal that another has recorded.
+ *  of a removal that another has recorded. Only the connected node judges which machines are down.
  */
 #ifndef CARTWHEEL_SAFETY_CHECK_H
 #define CARTWHEEL_SAFETY_CHECK_H

@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include "core/quorum_rule.h"
+#include "messages/memory.h"
 #include "tools/cli/node_view.h"
 #include "tools/common/print.h"
 
@@ -85,6 +87,22 @@ void replacement_note_wait (FILE *out, const status_reply_t *status)
     free (name);
 }
 
+static void s_note_too_many_down (FILE *out, const status_reply_t *status)
+{
+    bytes_t *names = memory_new (status->members.count, sizeof *names);
+    size_t count = 0;
+    for (size_t i = 0; i < status->members.count; i++)
+        if (status->members.items[i].too_many_down)
+            names[count++] = node_view_name (&status->members.items[i]);
+    if (count > 0) {
+        down_nodes_t down = quorum_rule_list_nodes (names, count);
+        char *text = print_text (bytes_text (down.text), false);
+        fprintf (out, "; " QUORUM_RULE_DOWN_DANGER ": " QUORUM_RULE_DOWN_ADVICE, text);
+        free (text);
+    }
+    free (names);
+}
+
 void replacement_note_last_copies (FILE *out, const status_reply_t *status)
 {
     size_t count = 0;
@@ -102,4 +120,5 @@ void replacement_note_last_copies (FILE *out, const status_reply_t *status)
         fprintf (out, " and %zu more", count - 1);
     if (count > 0)
         fputs (", so `cartwheel remove` needs --lose-data", out);
+    s_note_too_many_down (out, status);
 }

@@ -23,7 +23,8 @@ const member_status_t *replacement_find_awaited (const status_reply_t *status);
 void replacement_note_wait (FILE *out, const status_reply_t *status);
 
 /*  Writes "; " and the nodes that are down, and whose removal would need --lose-data. It leaves out
- *  those for which an empty folder waits, because health.h has advice of its own for them. */
+ *  those for which an empty folder waits, because health.h has advice of its own for them.
+ *  If too many machines are down, it then names them all, and says what consent would give up. */
 void replacement_note_last_copies (FILE *out, const status_reply_t *status);
 
 #endif

@@ -167,6 +167,12 @@ Test (health, degraded)
          "node3 is down. ...",
          .members = {[2] = {.state = TEXT ("up"), .slots = 256, .last_copy = true},
                      [3] = IS ("joining")}},
+        {HEALTH_DEGRADED,
+         "degraded: ...needs --lose-data; node3 and node4 may have the only copies of some writes: "
+         "start at least one of them...gives up the writes of the others too",
+         "...",
+         .members = {[2] = {.state = TEXT ("up"), .last_copy = true, .too_many_down = true},
+                     [3] = {.state = TEXT ("up"), .last_copy = true, .too_many_down = true}}},
         {HEALTH_DEGRADED, "degraded: ...the disk is full on node3...",
          "node3 has a full disk. One failure stops writes.", .members[2] = UP (.disk_full = true),
          .no_spare_writes = true},
