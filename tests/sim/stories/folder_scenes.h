@@ -15,4 +15,10 @@ bool folder_scenes_reverted (scenario_t *plan);
  *  (`lost-quorum`), so the put is there when the real folder returns (`lost-write`). */
 bool folder_scenes_last_copy (scenario_t *plan);
 
+/*  The owners in all zones but one are paused, so a put is on one owner and on fallbacks, which own
+ *  nothing. Those machines die, and the others resume without having noticed. In half of the seeds
+ *  the dead start on empty folders at that moment. Without consent, none of them gets its place or
+ *  is removed (`lost-quorum`), so the put returns with them (`lost-write`). w is 2 or 3. */
+bool folder_scenes_fallbacks (scenario_t *plan);
+
 #endif

@@ -471,6 +471,7 @@ static const story_t s_stories[] = {
     {"purge-snapshot", 0, purge_scenes_snapshot},
     {"folder-reverted", 0, folder_scenes_reverted},
     {"folder-last-copy", 0, folder_scenes_last_copy},
+    {"folder-fallbacks", 0, folder_scenes_fallbacks},
     {"purge-renewal", 0, purge_scenes_renewal},
     {"purge-fast-clock", 0, purge_scenes_fast_clock},
     {"purge-proposal", 0, purge_scenes_proposal},
