@@ -120,7 +120,7 @@ const scene_call_t *scene_send (sim_t *sim, const node_t *node, op_t op, request
     scene_t *self = sim->scene;
     assert (self->count < CALLS_COUNT);
     GIVE (request, &request, op, bytes_text (op_name (op)));
-    if (!op_reconfigures (op) && op != OP_BACKGROUND)
+    if (!op_reconfigures (op) && op != OP_BACKGROUND && op != OP_KEYS)
         GIVE (request, &request, key, bytes_text (NAMES_SCENE));
     letter_t *letter = side_requests_letter (&request, self->count, CONNECTION_BYTES);
     trace_bytes (&sim->trace, sim->now_us, letter->frame, "scene: call %zu to node%zu, %s",

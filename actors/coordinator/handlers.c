@@ -7,6 +7,7 @@
 #include "actors/coordinator/reports/inspect.h"
 #include "actors/coordinator/reports/report.h"
 #include "delegate.h"
+#include "disputes.h"
 #include "get.h"
 #include "key_listing.h"
 #include "put.h"
@@ -75,7 +76,8 @@ static const handler_t s_put = {.begin = put_begin,
 static const handler_t s_keys = {.begin = key_listing_begin,
                                  .tick = key_listing_tick,
                                  .reply = key_listing_reply,
-                                 .reply_type = MESSAGE_scan_reply};
+                                 .reply_type = MESSAGE_scan_reply,
+                                 .clear = disputes_clear};
 
 static const handler_t s_inspect = {.begin = inspect_begin,
                                     .tick = inspect_tick,

@@ -33,7 +33,7 @@ typedef struct {
     uint64_t patience_us; /* a failed partition is retried until no page has come for so long */
     const char *prefix;
     key_selection_t *selection; /* It narrows the keys with the prefix further, or is NULL. */
-    bool digests;               /* `visit` needs `digest`. */
+    bool digests;               /* `visit` gets `digest`, and each key that any owner lists. */
     unsigned r;                 /* with `digests`; 0: the cluster's */
     key_scan_visit_fn *visit;
     void *argument;

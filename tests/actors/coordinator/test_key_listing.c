@@ -38,9 +38,10 @@ static void s_ask (rig_t *rig, uint32_t limit, bytes_t after)
     rig_ask (rig, &request);
 }
 
-/*  A page with the keys whose bits are set in `which`. It ends at key number `end`, or at the end
- *  of the partition if `end` is -1. */
-static void s_page (rig_t *rig, uint64_t node, const names_t *names, unsigned which, int end)
+/*  A page with the keys whose bits are set in `which`, each with this digest. It ends at key number
+ *  `end`, or at the end of the partition if `end` is -1. */
+static void s_page_with (rig_t *rig, uint64_t node, const names_t *names, unsigned which, int end,
+                         uint64_t digest)
 {
     message_t *message = message_new (MESSAGE_scan_reply);
     scan_reply_t *reply = &message->scan_reply;
@@ -53,9 +54,75 @@ static void s_page (rig_t *rig, uint64_t node, const names_t *names, unsigned wh
         if (which >> i & 1)
             reply->keys.items[reply->keys.count++].bytes =
                 bytes_copy (names->keys[i].data, names->keys[i].size);
+    reply->digests.items = memory_new (COUNT, sizeof (hash_t));
+    while (reply->digests.count < reply->keys.count)
+        reply->digests.items[reply->digests.count++].hash = digest;
     if (end >= 0)
         reply->next = bytes_copy (names->keys[end].data, names->keys[end].size);
     rig_from (rig, node, message);
+}
+
+/*  The reads that were sent in one step. */
+typedef struct {
+    size_t count;
+    struct {
+        uint64_t node, request;
+        unsigned key;
+    } items[3 * COUNT];
+} reads_t;
+
+static reads_t s_reads (rig_t *rig, const names_t *names)
+{
+    reads_t reads = {.count = drive_sent_count (&rig->drive, MESSAGE_read)};
+    cr_assert_leq (reads.count, 3 * COUNT);
+    for (size_t i = 0; i < reads.count; i++) {
+        const effect_t *effect = drive_sent (&rig->drive, MESSAGE_read, i);
+        reads.items[i].node = effect->to.node == 0 ? 1 : effect->to.node;
+        reads.items[i].request = effect->message->read.request;
+        while (!bytes_equal (names->keys[reads.items[i].key], effect->message->read.key))
+            cr_assert_lt (++reads.items[i].key, COUNT);
+    }
+    return reads;
+}
+
+/*  Returns the state that a letter stands for. `v` is a value, `d` its tombstone, and `n` a newer
+ *  value of another writer. `x` is no valid state, and `-` is none. */
+static bytes_t s_state (char letter)
+{
+    dot_t seen = {.actor = 10, .counter = 1};
+    switch (letter) {
+    case 'v': return drive_state ((uint64_t[]){10}, 1, bytes_text ("old"));
+    case 'n': return drive_state ((uint64_t[]){11}, 1, bytes_text ("new"));
+    case 'd': return object_encode (&(object_t){.context = {.vv = {&seen, 1}}});
+    case 'x': return bytes_copy ("nonsense", 8);
+    default: return (bytes_t){0};
+    }
+}
+
+/*  Answers the reads by a letter for each node, and lets the coordinator go on. Besides the letters
+ *  of s_state, `?` is silence, `r` a refusal, and `!` a damaged record. */
+static void s_answer (rig_t *rig, const reads_t *reads, const char *letters)
+{
+    uint64_t scan = rig->request;
+    for (size_t i = 0; i < reads->count; i++) {
+        uint64_t node = reads->items[i].node;
+        char letter = letters[node - 1];
+        rig->request = reads->items[i].request;
+        if (letter == 'r' || letter == '!')
+            rig_refused (rig, node, letter == 'r' ? STATUS_UNAVAILABLE : STATUS_INTERNAL);
+        else if (letter != '?')
+            rig_found (rig, node, s_state (letter));
+    }
+    rig->request = scan;
+    drive_tick (&rig->drive, 0);
+}
+
+/*  Works as s_page_with. If keys are read then, each owner has a value. */
+static void s_page (rig_t *rig, uint64_t node, const names_t *names, unsigned which, int end)
+{
+    s_page_with (rig, node, names, which, end, 1);
+    for (reads_t reads; (reads = s_reads (rig, names)).count > 0;)
+        s_answer (rig, &reads, "vvv");
 }
 
 /*  The reply has the keys in `which`, and its `next` is key number `end`, or nil (-1). */
@@ -93,7 +160,7 @@ static void s_refuse (rig_t *rig, uint64_t node)
     rig_from (rig, node, message);
 }
 
-Test (key_listing, a_page_is_what_any_of_r_owners_has)
+Test (key_listing, a_page_has_the_live_keys_of_any_of_r_owners)
 {
     names_t names;
     s_names (&names);
@@ -312,6 +379,189 @@ Test (key_listing, only_owners_are_asked)
     rig_peers (&rig, 5, NODE (2) | NODE (3), 100);
     drive_tick (&rig.drive, 0);
     rig_failure (&rig, "unavailable");
+    rig_close (&rig);
+}
+
+/* ---- pages that differ ---- */
+
+/*  Node 1 lists these keys, and node 2 none. Returns the reads that follow. */
+static reads_t s_dispute (rig_t *rig, names_t *names, unsigned which, unsigned unreachable)
+{
+    settings_t settings = drive_settings (1, 3, 2, 2);
+    s_names (names);
+    rig_open_with (rig, &settings, 3, unreachable);
+    s_ask (rig, 100, bytes_view (NULL, 0));
+    uint64_t scan = rig->request;
+    s_page_with (rig, 1, names, which, -1, 1);
+    s_page_with (rig, 2, names, 0, -1, 1);
+    rig->request = scan;
+    return s_reads (rig, names);
+}
+
+Test (key_listing, equal_pages_need_no_read)
+{
+    names_t names;
+    s_names (&names);
+    rig_t rig;
+    rig_open (&rig, 3, 2, 2);
+    s_ask (&rig, 100, bytes_view (NULL, 0));
+    s_page_with (&rig, 1, &names, 0x0f3, -1, 7);
+    s_page_with (&rig, 2, &names, 0x0f3, -1, 7);
+    cr_assert_eq (s_reads (&rig, &names).count, 0);
+    s_listed (&rig, &names, 0x0f3, -1);
+    rig_close (&rig);
+}
+
+Test (key_listing, the_versions_decide_on_a_key_that_a_page_lacks)
+{
+    static const struct {
+        const char *states;
+        bool listed;
+    } cases[] = {{"vdd", false}, {"vd-", false}, {"vdv", false}, {"vdr", false},
+                 {"---", false}, {"v--", true},  {"ndd", true},  {"vdn", true},
+                 {"v-?", true},  {"xdd", true},  {"!dd", true}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        names_t names;
+        rig_t rig;
+        reads_t reads = s_dispute (&rig, &names, 4, 0);
+        cr_assert_eq (reads.count, 3);
+        s_answer (&rig, &reads, cases[i].states);
+        s_listed (&rig, &names, cases[i].listed ? 4 : 0, -1);
+        cr_assert_not (drive_busy (&rig.drive), "%s", cases[i].states);
+        rig_close (&rig);
+    }
+}
+
+Test (key_listing, a_key_with_two_digests_is_read_too)
+{
+    names_t names;
+    s_names (&names);
+    rig_t rig;
+    rig_open (&rig, 3, 2, 2);
+    s_ask (&rig, 100, bytes_view (NULL, 0));
+    cr_assert (drive_sent (&rig.drive, MESSAGE_scan, 0)->message->scan.digests);
+    s_page_with (&rig, 1, &names, 1, -1, 7);
+    s_page_with (&rig, 2, &names, 1, -1, 8);
+    reads_t reads = s_reads (&rig, &names);
+    s_answer (&rig, &reads, "vvd");
+    s_listed (&rig, &names, 0, -1);
+    rig_close (&rig);
+}
+
+Test (key_listing, a_listing_with_digests_keeps_a_disputed_key)
+{
+    names_t names;
+    s_names (&names);
+    rig_t rig;
+    rig_open (&rig, 3, 2, 2);
+    request_t request = rig_request ("keys");
+    GIVE (request, &request, partition, 0);
+    GIVE (request, &request, digests, true);
+    rig_ask (&rig, &request);
+    s_page_with (&rig, 1, &names, 3, -1, 7);
+    s_page_with (&rig, 2, &names, 2, -1, 7);
+    keys_reply_t listed;
+    rig_reply (&rig, &keys_reply_schema, &listed, "ok");
+    cr_assert_eq (listed.digests.count, 2);
+    cr_assert_eq (listed.digests.items[0].hash, 0);
+    cr_assert_eq (listed.digests.items[1].hash, 7);
+    codec_clear (&keys_reply_schema, &listed);
+    rig_close (&rig);
+}
+
+Test (key_listing, two_owners_decide_if_the_third_is_down_or_late)
+{
+    names_t names;
+    rig_t rig;
+    reads_t reads = s_dispute (&rig, &names, 1, NODE (3));
+    cr_assert_eq (reads.count, 2);
+    s_answer (&rig, &reads, "vd");
+    s_listed (&rig, &names, 0, -1);
+    rig_close (&rig);
+
+    reads = s_dispute (&rig, &names, 1, 0);
+    s_answer (&rig, &reads, "vd?");
+    cr_assert_not (rig_answered (&rig));
+    cr_assert_leq (rig_wait (&rig, rig.drive.now_us), 100 * MS);
+    s_listed (&rig, &names, 0, -1);
+    rig_close (&rig);
+}
+
+Test (key_listing, a_slow_page_ends_before_its_first_undecided_key)
+{
+    names_t names;
+    rig_t rig;
+    reads_t reads = s_dispute (&rig, &names, 0xfff, 0);
+    cr_assert_eq (reads.count, 3 * 4, "only a few keys are read at a time");
+    s_answer (&rig, &reads, "vdd");
+    reads = s_reads (&rig, &names);
+    cr_assert_eq (reads.items[0].key, 4);
+    reads.count = 3;
+    s_answer (&rig, &reads, "v--");
+    cr_assert_leq (rig_wait (&rig, rig.drive.now_us), 100 * MS);
+    s_listed (&rig, &names, 1u << 4, 4);
+    rig_close (&rig);
+}
+
+Test (key_listing, a_lost_read_is_repeated)
+{
+    names_t names;
+    rig_t rig;
+    reads_t reads = s_dispute (&rig, &names, 1, 0);
+    s_answer (&rig, &reads, "?dd");
+    rig.loses = true;
+    while ((reads = s_reads (&rig, &names)).count == 0) {
+        cr_assert_not (rig_answered (&rig), "the owner that lists the key must be heard");
+        rig_tick (&rig);
+    }
+    cr_assert (reads.count == 1 && reads.items[0].node == 1);
+    s_answer (&rig, &reads, "n");
+    s_listed (&rig, &names, 1, -1);
+    rig_close (&rig);
+}
+
+Test (key_listing, an_owner_that_fails_after_its_page_is_replaced)
+{
+    static const char *const cases[] = {"vrd", "v?d"};
+    for (size_t i = 0; i < 2; i++) {
+        names_t names;
+        rig_t rig;
+        reads_t reads = s_dispute (&rig, &names, 1, 0);
+        s_answer (&rig, &reads, cases[i]);
+        while (!(rig_asked (&rig, MESSAGE_scan) & NODE (3))) {
+            cr_assert_not (rig_answered (&rig));
+            rig_tick (&rig);
+        }
+        s_page_with (&rig, 3, &names, 0, -1, 1);
+        reads = s_reads (&rig, &names);
+        s_answer (&rig, &reads, "vrd");
+        s_listed (&rig, &names, 0, -1);
+        rig_close (&rig);
+    }
+}
+
+Test (key_listing, a_dispute_without_r_owners_fails)
+{
+    names_t names;
+    rig_t rig;
+    reads_t reads = s_dispute (&rig, &names, 1, NODE (3));
+    s_answer (&rig, &reads, "v?");
+    rig_wait (&rig, 0);
+    rig_failure (&rig, "timeout");
+    rig_close (&rig);
+}
+
+Test (key_listing, a_new_ring_begins_the_disputes_again)
+{
+    names_t names;
+    rig_t rig;
+    reads_t reads = s_dispute (&rig, &names, 1, 0);
+    rig_change (&rig, 0, 1, SLOT_READY);
+    rig_learn (&rig, 3);
+    s_answer (&rig, &reads, "vdd");
+    cr_assert_not (rig_answered (&rig));
+    s_page (&rig, 1, &names, 2, -1);
+    s_listed (&rig, &names, 2, -1);
     rig_close (&rig);
 }
 

@@ -12,6 +12,7 @@ libstories_a_SOURCES = \
 	%D%/folder_scenes.c %D%/folder_scenes.h \
 	%D%/last_owner.c %D%/last_owner.h \
 	%D%/lazy_sessions.c %D%/lazy_sessions.h \
+	%D%/listing_scene.c %D%/listing_scene.h \
 	%D%/machine_story.c %D%/machine_story.h \
 	%D%/purge_backlog.c %D%/purge_backlog.h \
 	%D%/purge_scenes.c %D%/purge_scenes.h \

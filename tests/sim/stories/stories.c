@@ -13,6 +13,7 @@
 #include "folder_scenes.h"
 #include "last_owner.h"
 #include "lazy_sessions.h"
+#include "listing_scene.h"
 #include "machine_story.h"
 #include "read_scenes.h"
 #include "simulator/neighbours.h"
@@ -529,6 +530,7 @@ static const story_t s_stories[] = {
     {"count-tie", 0, count_scenes_tie},
     {"count-homes", 0, count_scenes_homes},
     {"read-hinted", 0, read_scenes_hinted},
+    {"listing-behind", 0, listing_scene_direct},
     {"count-twin", 0, count_scenes_twin},
     {"last-owner", 0, last_owner_direct},
     {"return-owners", 0, return_scenes_owners},
