@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "client/dispatch/prior_read.h"
 #include "simulator/gateways.h"
 #include "simulator/scene.h"
 #include "simulator/checkers/redis_model.h"
@@ -36,6 +37,8 @@ typedef struct redis_claims {
     rng_t rng;
     phase_t phase;
     unsigned round, awaited;
+    unsigned side;                   /* the nodes on one side of the cut, with a bit for each */
+    unsigned deleted[2], doubted[2]; /* DELs of this round on each side: served, and refused */
     uint64_t given[COUNTERS_COUNT];  /* a bit for each number */
     int64_t counted[COUNTERS_COUNT]; /* increments that may have taken effect */
     unsigned redeemed[KINDS_COUNT];  /* in this round */
@@ -69,10 +72,14 @@ static void s_listen (sim_t *sim, const gateway_news_t *news)
         return;
     self->awaited--;
     bool fails = news->reply.data[0] == '-';
+    unsigned side = self->side >> news->client / KINDS_COUNT & 1;
+    self->deleted[side] += kind == DEL && !fails;
     if (news->client >= CLIENTS_COUNT)
         scene_reach (sim, !fails, "the keys are written");
     else if (kind < COUNTERS_COUNT)
         s_take_number (sim, kind, news->reply);
+    else if (kind == DEL && bytes_begin (news->reply, bytes_text ("-TRYAGAIN " PRIOR_READ_DOUBT)))
+        self->doubted[side]++;
     else if (fails && kind != GET_DEL && self->phase == NOTICED)
         sim_fail (sim, "available", "in a cut, %s gets %.*s", s_kinds[kind].name,
                   (int) news->reply.size - 2, (const char *) news->reply.data);
@@ -100,10 +107,43 @@ static void s_write_keys (sim_t *sim)
     scene_pass (sim, 2);
 }
 
+/*  Returns true if the side has a single owner, which cannot say that a key is missing. */
+static bool s_has_one_owner (sim_t *sim, unsigned side)
+{
+    unsigned owners = 0;
+    for (uint8_t slot = 0; slot < sim->plan.settings.n && sim->plan.regions_count == 0; slot++)
+        owners += (sim->redis_claims->side >> scene_owner (sim, slot)->index & 1) == side;
+    return owners == 1;
+}
+
+/*  A DEL that finds the code is served. One that comes after it, on a side with one owner, is a
+ *  delete of a missing key, and is refused. The last gateway of each side sends one such DEL. */
+static void s_check_deletes (sim_t *sim)
+{
+    redis_claims_t *self = sim->redis_claims;
+    for (unsigned side = 0; side < 2 && !sim->failed; side++) {
+        bool alone = s_has_one_owner (sim, side);
+        if (self->doubted[side] > 0 && (!alone || self->deleted[side] == 0))
+            sim_fail (sim, "available", "in a cut, a DEL is refused although %s",
+                      alone ? "its side has the code" : "two owners are in reach");
+        uint32_t gateway = GATEWAYS_MAX_COUNT - 1;
+        while (gateway > 0 && (self->side >> gateway & 1) != side)
+            gateway--;
+        self->doubted[side] = 0;
+        self->awaited++;
+        gateways_send (sim, gateway, gateway * KINDS_COUNT + DEL, "DEL code-%u", self->round);
+        s_await (sim);
+        if (self->doubted[side] != alone)
+            sim_fail (sim, "available", "with %s in reach, the DEL of a missing key is %s",
+                      alone ? "one owner" : "two owners", alone ? "served" : "refused");
+    }
+}
+
 static void s_play_round (sim_t *sim)
 {
     redis_claims_t *self = sim->redis_claims;
     self->redeemed[DEL] = self->redeemed[GET_DEL] = 0;
+    self->deleted[0] = self->deleted[1] = self->doubted[0] = self->doubted[1] = 0;
     uint32_t first = (uint32_t) rng_below (&self->rng, CLIENTS_COUNT);
     for (uint32_t i = 0; i < CLIENTS_COUNT; i++) {
         uint32_t client = (first + i) % CLIENTS_COUNT;
@@ -118,6 +158,8 @@ static void s_play_round (sim_t *sim)
     for (unsigned kind = 0; kind < COUNTERS_COUNT; kind++)
         if (self->given[kind] >> self->counted[kind] > 1)
             sim_fail (sim, "given-once", "%s counts a refused increment", s_kinds[kind].name);
+    if (self->phase == NOTICED)
+        s_check_deletes (sim);
     if (self->phase == HEALTHY || self->phase == HEALED)
         scene_reach (sim, self->redeemed[DEL] == 1 && self->redeemed[GET_DEL] == 1,
                      "one client redeems each code");
@@ -136,7 +178,7 @@ static void s_cut (sim_t *sim, unsigned side, uint64_t until_us)
 
 static void s_play (sim_t *sim, unsigned side)
 {
-    redis_claims_t self = {0};
+    redis_claims_t self = {.side = side};
     sim->redis_claims = &self;
     rng_seed (&self.rng, sim->plan.seed ^ 0x636c61696d73);
     gateways_start_given (sim, GATEWAYS_MAX_COUNT, (uint32_t[]){1, 2, 4, 8}, "", s_listen);
