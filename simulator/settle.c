@@ -18,8 +18,7 @@
 #define PEACE_US 180000000u
 #define MOVES_US 600000000u
 
-/*  One try. The status, or STATUS_COUNT when no answer came. */
-static status_t s_try (sim_t *sim, request_spec_t *spec, const node_t *node)
+status_t settle_try (sim_t *sim, request_spec_t *spec, const node_t *node)
 {
     uint32_t examiner = sim->plan.clients_count;
     client_t *self = &sim->clients[examiner];
@@ -37,7 +36,7 @@ bool settle_ask (sim_t *sim, request_spec_t *spec)
     status_t status = STATUS_COUNT;
     for (int i = 0; i < TRIES && !sim->failed; i++) {
         const node_t *node = membership_draw (sim, &sim->rng_clients);
-        status = s_try (sim, spec, node);
+        status = settle_try (sim, spec, node);
         if (status == STATUS_OK || status == STATUS_NOT_FOUND)
             return true;
         bool lone = sim->plan.settings.n == 1 ||
@@ -57,7 +56,7 @@ bool settle_ask (sim_t *sim, request_spec_t *spec)
 bool settle_status (sim_t *sim, const node_t *node, status_reply_t *status)
 {
     request_spec_t spec = {.op = OP_STATUS};
-    return s_try (sim, &spec, node) == STATUS_OK && !sim->failed &&
+    return settle_try (sim, &spec, node) == STATUS_OK && !sim->failed &&
            codec_decode (&status_reply_schema, sim->answer, status, NULL) == 0;
 }
 
@@ -102,7 +101,7 @@ void settle_pause (sim_t *sim)
     request_spec_t spec = {.op = OP_BACKGROUND, .work = "anti_entropy", .pause = true};
     for (size_t i = 0; i < sim->plan.nodes_count && !sim->failed; i++)
         if (membership_has (&sim->nodes[i]))
-            s_try (sim, &spec, &sim->nodes[i]);
+            settle_try (sim, &spec, &sim->nodes[i]);
 }
 
 /*  Whether the node has work for the cluster: a leaving node must hand over its data. */
@@ -116,7 +115,7 @@ void settle_resume (sim_t *sim)
     request_spec_t spec = {.op = OP_BACKGROUND, .work = "all"};
     for (size_t i = 0; i < sim->plan.nodes_count && !sim->failed; i++) {
         int tries = TRIES;
-        while (s_works (&sim->nodes[i]) && s_try (sim, &spec, &sim->nodes[i]) != STATUS_OK &&
+        while (s_works (&sim->nodes[i]) && settle_try (sim, &spec, &sim->nodes[i]) != STATUS_OK &&
                !sim->failed && --tries > 0)
             sim_pass (sim, sim->now_us + TRY_US, false);
         if (tries == 0)

@@ -10,6 +10,9 @@
 
 #include "random_clients.h"
 
+/*  Sends the request to the node once. Returns the status, or STATUS_COUNT if no answer comes. */
+status_t settle_try (sim_t *sim, request_spec_t *spec, const node_t *node);
+
 /*  Sends the request to one node after the other until one answers (sim->answer). Returns false
  *  if none does, or if the key's only copy is damaged. */
 bool settle_ask (sim_t *sim, request_spec_t *spec);

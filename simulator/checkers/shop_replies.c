@@ -108,9 +108,9 @@ static bool s_may_be_removed (const sim_t *sim, const shop_key_t *key, unsigned 
 /*  These verdicts say how well an expiry time explains a missing item, from worst to best. */
 typedef enum {
     EXPIRY_UNRELATED,
-    EXPIRY_WRONG_CLOCK, /* The time has passed only on a clock that was ahead. */
     EXPIRY_RENEWED,     /* A renewal replaced the time before it passed. */
     EXPIRY_EARLIER,     /* The time had passed before the item was written. */
+    EXPIRY_WRONG_CLOCK, /* The time has passed only on a clock that was ahead. */
     EXPIRY_EXPLAINS
 } expiry_verdict_t;
 
@@ -128,6 +128,41 @@ static expiry_verdict_t s_weigh (const shop_end_t *expiry, bool clocks_differ, u
     if (expiry->passed || expiry->holds)
         return EXPIRY_EXPLAINS;
     return clocks_differ ? EXPIRY_WRONG_CLOCK : EXPIRY_RENEWED;
+}
+
+/*  Returns true if the write may have been made after `sooner` had ended the key, without knowing
+ *  that write. It then goes by the former expiry time, and keeps the key alive until then. */
+static bool s_may_outlive (const sim_t *sim, const shop_key_t *key, const shop_write_t *write,
+                           const shop_write_t *sooner)
+{
+    uint64_t done_us = write->acked_us > 0 ? write->acked_us : sim->now_us;
+    uint64_t knows_us = write->basis.context.size > 0 ? write->basis.read_us : write->sent_us;
+    bool after = shop_history_is_skewed (sim, key)
+                     ? done_us > sooner->sent_us
+                     : sim->wall_ms + done_us / 1000 >= sooner->key_end.at_ms;
+    bool knows = shop_history_is_sure (key, write->by_owners, knows_us) &&
+                 shop_history_precedes (sooner, knows_us);
+    return write != sooner && write->mints > 0 && (write->puts | write->adds) != 0 && after &&
+           !knows;
+}
+
+/*  Returns true if the expiry time of `former` has come, and may apply to the write although a
+ *  sooner one has replaced it. The write has missed that one, or has joined another that has. */
+static bool s_is_carried (const sim_t *sim, const shop_key_t *key, const shop_write_t *write,
+                          const shop_write_t *former, uint64_t written_ms)
+{
+    const shop_write_t *end = key->writes + key->count;
+    if (former->key_end.last_ms <= written_ms || former->key_end.at_ms > clocks_passed_ms (sim))
+        return false;
+    for (const shop_write_t *sooner = former + 1; sooner < end; sooner++) {
+        if (sooner->key_end.at_ms == 0 || sooner->key_end.at_ms >= former->key_end.last_ms)
+            continue;
+        for (const shop_write_t *carrier = key->writes; carrier < end; carrier++)
+            if ((write->acked_us == 0 || carrier->sent_us < write->acked_us) &&
+                s_may_outlive (sim, key, carrier, sooner))
+                return true;
+    }
+    return false;
 }
 
 /*  Returns the best verdict of all expiry times on the missing item of write `number`. */
@@ -153,10 +188,14 @@ static expiry_verdict_t s_weigh_expiries (const sim_t *sim, const shop_key_t *ke
         inherited |= write->inherits_expiry && i < number && other->key_end.last_ms > written_ms &&
                      other->key_end.at_ms <= sim->wall_ms + sim->now_us / 1000;
     }
+    if (best != EXPIRY_EARLIER && best != EXPIRY_WRONG_CLOCK)
+        return best;
+    for (unsigned i = 0; i < key->count; i++)
+        if (exemptions_apply (sim, EXEMPT_MISSED_RENEWAL,
+                              s_is_carried (sim, key, write, &key->writes[i], written_ms)))
+            return EXPIRY_EXPLAINS;
     /* The key had expired, but the write's home still had a later expiry time, now past too. */
-    return best == EXPIRY_EARLIER && exemptions_apply (sim, EXEMPT_INHERITED_EXPIRY, inherited)
-               ? EXPIRY_EXPLAINS
-               : best;
+    return exemptions_apply (sim, EXEMPT_INHERITED_EXPIRY, inherited) ? EXPIRY_EXPLAINS : best;
 }
 
 /*  Whether the write's context may be older than the plan of a fold that was carried out before the

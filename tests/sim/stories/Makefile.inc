@@ -9,6 +9,7 @@ libstories_a_SOURCES = \
 	%D%/count_scenes.c %D%/count_scenes.h \
 	%D%/deadline_scenes.c %D%/deadline_scenes.h \
 	%D%/directed_scenarios.c %D%/directed_scenarios.h \
+	%D%/expiry_scenes.c %D%/expiry_scenes.h \
 	%D%/folder_scenes.c %D%/folder_scenes.h \
 	%D%/last_owner.c %D%/last_owner.h \
 	%D%/lazy_sessions.c %D%/lazy_sessions.h \

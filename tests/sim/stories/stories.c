@@ -9,6 +9,7 @@
 #include "simulator/burst.h"
 #include "busy_key.h"
 #include "count_scenes.h"
+#include "expiry_scenes.h"
 #include "simulator/faults.h"
 #include "folder_scenes.h"
 #include "last_owner.h"
@@ -531,6 +532,8 @@ static const story_t s_stories[] = {
     {"count-homes", 0, count_scenes_homes},
     {"read-hinted", 0, read_scenes_hinted},
     {"listing-behind", 0, listing_scene_direct},
+    {"expiry-carried", 0, expiry_scenes_carried},
+    {"expiry-ahead", 0, expiry_scenes_ahead},
     {"count-twin", 0, count_scenes_twin},
     {"last-owner", 0, last_owner_direct},
     {"return-owners", 0, return_scenes_owners},
