@@ -78,6 +78,14 @@ bool changes_has (const changes_t *self, edit_kind_t kind)
     return false;
 }
 
+bool changes_keep_ends (const changes_t *self)
+{
+    for (size_t i = 0; i < self->edits.count; i++)
+        if (self->edits.items[i].keeps)
+            return true;
+    return self->keep_ttl;
+}
+
 bool changes_delete_key (const changes_t *self)
 {
     for (size_t i = 0; i < self->edits.count; i++)
@@ -271,8 +279,9 @@ static bool s_remember (const applying_t *self, const context_t *local, context_
 
 /* ---- what comes ---- */
 
-/*  Gives each put the end of the present values, and the key its end again if that is deleted. */
-static void s_keep_ends (applying_t *self, const object_t *local)
+/*  Gives each put that `keeps` the end of the present values. With `all`, it does so for each put,
+ *  and gives the key its end again if that is deleted. */
+static void s_keep_ends (applying_t *self, const object_t *local, bool all)
 {
     key_expiries_t ends;
     lifetime_t present = lifetime_view (local, self->changer->wall_ms);
@@ -288,9 +297,10 @@ static void s_keep_ends (applying_t *self, const object_t *local)
             put->present_ms = ends_ms;
     }
     for (step_t *step = self->steps; step < self->steps + self->count; step++)
-        if (step->present_ms > 0 || key_ms < UINT64_MAX)
+        if (all ? step->present_ms > 0 || key_ms < UINT64_MAX
+                : step->edit.keeps && (step->present_ms > 0 || step->edit.ends == key_ms))
             step->edit.ends = step->present_ms < UINT64_MAX ? step->present_ms : 0;
-    if (self->whole && key_ms < UINT64_MAX)
+    if (all && self->whole && key_ms < UINT64_MAX)
         self->ends = key_ms;
 }
 
@@ -452,8 +462,8 @@ bool changes_apply (const changes_t *changes, const changer_t *changer, const ob
     self.whole = changes_delete_key (changes);
     for (size_t i = 0; i < self.count; i++)
         self.named |= sibling_field_bit (self.steps[i].edit.field);
-    if (changes->keep_ttl)
-        s_keep_ends (&self, local);
+    if (changes_keep_ends (changes))
+        s_keep_ends (&self, local, changes->keep_ttl);
     if (changer->spares)
         s_find_overruling (&self, local);
     if (changer->dots.decided != NULL && self.ends > 0)

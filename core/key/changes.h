@@ -20,6 +20,8 @@ bool changes_has (const changes_t *self, edit_kind_t kind);
 
 /*  Whether an edit is a delete of the whole key. */
 bool changes_delete_key (const changes_t *self);
+/*  Returns true if a put takes the expiry time of the values that it finds. */
+bool changes_keep_ends (const changes_t *self);
 
 /*  Whether the sibling is a live version that a write with this put_id has made. */
 bool changes_made (const sibling_t *sibling, bytes_t put_id);
@@ -58,7 +60,8 @@ typedef struct {
  *
  *  A new expiry time replaces older ones (lifetime_replaces), and the `ttl` of the key's own
  *  values. With `keep_ttl`, a put expires with the present values of its field. The edit's own
- *  expiry time then holds only if there are none, and the key has no expiry time. */
+ *  expiry time then holds only if there are none, and the key has no expiry time. `keeps` does the
+ *  same for one put, but its own time then holds unless it is that of the key. */
 bool changes_apply (const changes_t *changes, const changer_t *changer, const object_t *local,
                     object_t *result);
 

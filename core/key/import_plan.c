@@ -270,7 +270,8 @@ static void s_add_span (planner_t *self, sides_t *field, const counter_span_t *s
                         .hlc = span->share->hlc,
                         .field = field->name,
                         .amount = (int64_t) (span->to.sum - span->from.sum)};
-    sibling_t share = counter_share_make (&total, origin);
+    bool joins = version_share (span->share).joins;
+    sibling_t share = counter_share_make (&total, version_stored_origin (origin, joins));
     share.note = span->share->note;
     state_draft_add (&self->next, share);
     read_share_t before = {

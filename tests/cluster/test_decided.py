@@ -120,7 +120,7 @@ class Decided(harness.Case):
         self.assertNotIn("count", self.read(key))
         self.assertEqual(self.ok("add", key=key, amount=2)["count"], 2)
         self.decide(key, dict(op="add"))
-        self.assertEqual(self.read(key)["count"], 3)
+        self.assertEqual((self.read(key)["values"], self.read(key, overrules=True)["count"]), ([b"103"], 3))
 
     def test_a_write_yields_to_a_put_that_it_has_not_read(self):
         for changes in ([dict(op="add")], [dict(op="put", value=b"5"), dict(op="add")], [dict(op="delete"), dict(op="put", value=b"6")]):
@@ -131,7 +131,7 @@ class Decided(harness.Case):
                 seen = self.read(key, times=True, newest=like_redis)
                 self.ok("write", key=key, changes=[dict(op="put", value=b"100")], context=seen["context"])
                 self.decide(key, *changes, read=read)
-                got, count = self.read(key, newest=True), 1 if dict(op="add") in changes and not like_redis else None
+                got, count = self.read(key, newest=True, overrules=True), 1 if dict(op="add") in changes and not like_redis else None
                 self.assertEqual((got["values"], got.get("count")), ([b"100"], count), changes)
 
     def test_expiry_times_follow_writes_of_one_date(self):

@@ -10,6 +10,7 @@ import collections
 import itertools
 import os
 import pprint
+import re
 import time
 import unittest
 
@@ -18,7 +19,7 @@ import releases
 from cluster import ClusterCase
 from sequences import Sequence, Side
 
-SEEDS = range(40)  # They must meet each mend.
+SEEDS = (*range(40), 217, 228)  # They must meet each mend.
 FURTHER_COUNT = 10
 SECONDS = float(os.environ.get("ANSWERS_SECONDS", 0))
 
@@ -40,8 +41,47 @@ def differ(steps, faulty, right):
     return None
 
 
+def numbers(contents):
+    """Returns, for a key and each field, the values that are numbers, and the count or None."""
+    def of(item):
+        return [float(value) for value, _ in item.get("values", ()) if re.fullmatch(r"-?[\d.]+", value)], item.get("count")
+    return {None: of(contents), **{field["name"]: of(field) for field in contents.get("fields", ())}}
+
+
+def sums(contents):
+    """Returns the numbers that a key and its fields may show to a Redis client: each value plus the count."""
+    return {name: {value + (count or 0) for value in values or [0]} for name, (values, count) in numbers(contents).items()}
+
+
 # Each mend is a function that says whether it explains a Difference. Its docstring names the fault of the last release.
-MENDS = ()
+def increment_stays_one(found):
+    """A Redis increment of a value stored the sum, which a concurrent reset then lost or left."""
+    step, faulty, right = (results[-1] for results in found)
+    if step.way != "redis" or "INCRBY" not in step.op or faulty["answer"] != right["answer"]:
+        return False
+    before, after = sums(faulty[step.key]), sums(right[step.key])  # The sum also replaced the older siblings.
+    return before.keys() == after.keys() and all(before[name] <= after[name] for name in after)
+
+
+def readers_get_the_sum(found):
+    """A number that was put beside a Redis client's increments was shown without them."""
+    step, faulty, right = (results[-1] for results in found)
+    return (step.op == "get" and faulty[step.key] == right[step.key] and
+            any(one.key == step.key and "INCRBY" in one.op for one in found.steps) and
+            any(values and count is not None for values, count in numbers(right[step.key]).values()))
+
+
+def rewritten_field_keeps_its_ttl(found):
+    """A Redis write that removed a key's own value from beside its fields also removed their `ttl`."""
+    def values(result):
+        return [(field["name"], [value for value, _ in field["values"]], field.get("count")) for field in result[step.key].get("fields", ())]
+    step, faulty, right = (results[-1] for results in found)
+    before = [result[step.key] for result in found.right[:-1] if step.key in result]
+    return (step.way == "redis" and faulty["answer"] == right["answer"] and values(faulty) == values(right) != [] and
+            any(one.get("values") or "count" in one for one in before[-1:]) and not right[step.key]["values"])
+
+
+MENDS = (increment_stays_one, readers_get_the_sum, rewritten_field_keeps_its_ttl)
 
 
 def mend_of(found):

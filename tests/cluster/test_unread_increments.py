@@ -51,11 +51,13 @@ class Race(ClusterCase):
                 reply = {"id": reply["id"], "status": "forbidden", "message": "the test refuses it"}
             front.send_multipart([*envelope, harness.pack(reply)])
 
-    def race(self, write, field=None):
-        """Counts to 1000, and lets 7 more come before the write. Returns what Redis clients then read."""
+    def race(self, write, field=None, start=None):
+        """Counts to 1000 from the value `start`, if any, and lets 7 more come before the write. Returns what Redis clients then read."""
         key = self.new_key()
         add, get = (("HINCRBY", key, field), ("HGET", key, field)) if field else (("INCRBY", key), ("GET", key))
-        self.wire(*add, 1000)
+        if start is not None:
+            self.wire(*(("HSET", key, field) if field else ("SET", key)), start)
+        self.wire(*add, 1000 - (start or 0))
         self.between = (*add, 7)
         write(key)
         self.assertIsNone(self.between)
@@ -79,6 +81,7 @@ class Race(ClusterCase):
         wire = RedisGateway(self, [self.relay], "--no-discovery", executable=releases.command_of(program)).connect()
         self.assertEqual(self.race(lambda key: wire("SET", key, 100)), b"100")
         self.assertEqual(self.race(lambda key: wire("SET", key, 100, "EX", 900)), b"100")
+        self.assertEqual(self.race(lambda key: wire("SET", key, 100), start=10), b"100")
         self.assertEqual(self.race(lambda key: wire("MSET", key, 100)), b"100")
         self.assertEqual(self.race(lambda key: wire("HMSET", key, "f", 100), b"f"), b"100")
         # Such a round reads the whole key.
@@ -114,8 +117,9 @@ class OneVersion(Race):
                     ("set", {**value, "field": b"f"}, b"f", b"107"), ("remove", {}, None, b"7"), ("remove", {"field": b"f"}, b"f", b"7"),
                     ("overwrite", {"changes": [{"op": "put", "field": b"f", **value}], "ttl": 900}, b"f", b"107")):
                 if (name, operation) not in (("command line", "put"), ("HTTP bulk", "overwrite")):  # They have no such call.
-                    with self.subTest(name, operation=operation, given=given):
-                        self.assertEqual(self.race(lambda key: call(way, operation, key, given), field), wanted)
+                    for start in None, 10:
+                        with self.subTest(name, operation=operation, given=given, start=start):
+                            self.assertEqual(self.race(lambda key: call(way, operation, key, given), field, start), wanted)
 
     def test_the_options_of_a_clients_read_change_nothing(self):
         for name, caller in self.callers(self.relay):

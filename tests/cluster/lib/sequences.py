@@ -93,7 +93,7 @@ def steady(reply):
         return [steady(one) for one in reply]
     if not isinstance(reply, dict):
         return reply.decode("latin-1") if isinstance(reply, bytes) else reply
-    found = {name: steady(one) for name, one in reply.items() if name not in ("clock", "now", "message", "written")}
+    found = {name: steady(one) for name, one in reply.items() if name not in ("clock", "now", "message", "written", "sums")}
     found.update({name: bool(found[name]) for name in found.keys() & {"ends", "context", "ticket"}})
     found.update({name: hours(found[name] and found[name] / unit) for name, unit in (("ttl", 1), ("ttl_ms", 1000)) if name in found})
     if "values" in found:
@@ -126,7 +126,8 @@ class Side:
         return {"answer": answer, **{key: self.contents(key) for key in KEYS if key == step.key or " L" in step.op}}
 
     def contents(self, key):
-        return steady(self.client.op("get", key=self.keys[key], fields=True, times=True))
+        """Returns the values and counts as they are stored."""
+        return steady(self.client.op("get", key=self.keys[key], fields=True, times=True, overrules=True))
 
     def native(self, step, key, given):
         given = {**given, "op": step.op, "key": key}

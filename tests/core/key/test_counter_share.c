@@ -260,6 +260,55 @@ Test (counter_share, a_fold_takes_past_deciders_unless_a_value_overrules_them)
     }
 }
 
+/*  Checks what a reader with `sums` gets of the key's own value. */
+static void s_reads (bytes_t state, const char *value, int64_t count)
+{
+    object_t object;
+    field_values_t own;
+    uint8_t room[NUMBER_TEXT_BYTES];
+    cr_assert_eq (object_decode (state, &object), 0);
+    view_field (&object, (bytes_t){0}, &(reader_view_t){.sums = true}, &own);
+    cr_assert (bytes_equal (own.values.items[0].bytes, bytes_text (value)), "it is not %s", value);
+    cr_assert (own.count == count && !HAS (field_values, &own, count) == (count == 0));
+    view_items_t all = view_items (&object, 0);
+    cr_assert (bytes_equal (view_item_show (all, &all.items[1], room), bytes_text (value)));
+    free (all.items);
+    codec_clear (&field_values_schema, &own);
+    object_clear (&object);
+}
+
+static bytes_t s_begin_with (const char *text)
+{
+    sibling_t value = {.dot = {PRESENT, 1}, .value = bytes_text (text)};
+    return object_encode (&(object_t){.context.vv = {&value.dot, 1}, .siblings = {&value, 1}});
+}
+
+Test (counter_share, a_count_joins_no_text)
+{
+    bytes_t state = s_begin_with ("tea");
+    s_add (&state, (dot_t){counter_share_decider (1, 2), 5}, "", 1);
+    s_reads (state, "tea", 1);
+    bytes_clear (&state);
+}
+
+/*  The oldest share is a native one, and only the first fold names a decider. */
+Test (counter_share, a_count_joins_its_number_through_any_folds)
+{
+    bytes_t state = s_begin_with ("1000");
+    s_add (&state, (dot_t){1, 1}, "", 1);
+    s_reads (state, "1000", 1);
+    s_add (&state, (dot_t){counter_share_decider (1, 2), 5}, "", 10);
+    s_reads (state, "1011", 0);
+    s_add (&state, (dot_t){counter_share_decider (1, 3), 6}, "other", 1); /* The first is past. */
+    for (uint64_t step = 50; step < 56; step += 2) {
+        cr_assert (s_fold (&state, step, 0) && s_fold (&state, step + 1, GRACE_MS));
+        cr_assert_eq (s_shows (state, 11), 3);
+        s_reads (state, "1011", 0);
+        s_add (&state, (dot_t){step + 100, 7}, "", 0);
+    }
+    bytes_clear (&state);
+}
+
 Test (counter_share, the_reply_to_a_write_carries_the_marks_of_its_home)
 {
     bytes_t read = {0}, home = {0}, stale = {0};

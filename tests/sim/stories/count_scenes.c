@@ -243,16 +243,24 @@ static bool s_is_folded (sim_t *sim, const node_t *node)
     return s_count (sim, node, KINDS_COUNTED) <= 2;
 }
 
+/*  Returns true if the reply has only this value, and no count. */
+static bool s_shows (const get_reply_t *reply, const char *value)
+{
+    return reply->values.count == 1 && !HAS (get_reply, reply, count) &&
+           bytes_equal (reply->values.items[0].bytes, bytes_text (value));
+}
+
 static void s_play_overruled (sim_t *sim)
 {
     node_t *node = scene_owner (sim, 0);
     s_add_decided (sim, node, 1);
     scene_pass (sim, 2);
     scene_ask (sim, node, OP_PUT, scene_value ("0"));
-    scene_reach (sim, scene_get (sim, node)->count == 0, "a value overrules a share");
+    scene_reach (sim, s_shows (scene_get (sim, node), "0"), "a value overrules a share");
     s_crowd (sim, node);
     SCENE_AWAIT (sim, TIDY_S, s_is_folded (sim, node), "the counter is folded");
-    s_check (sim, "tally", scene_get (sim, node), 1110);
+    if (!s_shows (scene_get (sim, node), "1110"))
+        sim_fail (sim, "tally", "the value is not 1110, or has a count beside it");
 }
 
 bool count_scenes_overruled (scenario_t *plan)

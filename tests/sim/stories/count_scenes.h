@@ -35,7 +35,8 @@ bool count_scenes_homes (scenario_t *plan);
  *  That one must not get the increment (`tally`). */
 bool count_scenes_twin (scenario_t *plan);
 
-/*  A value overrules a decided share. A fold must not bring it back (`tally`). */
+/*  A value overrules a decided share. A fold must not bring it back, and the value must show the
+ *  later increments (`tally`). */
 bool count_scenes_overruled (scenario_t *plan);
 
 /*  One owner has folded a counter, and the others decide an increment. Each increment must count

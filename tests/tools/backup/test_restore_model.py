@@ -182,8 +182,6 @@ class Shops(imports.Histories):
             self.play(wire, "during")
         for number, (kind, writes, kept, undone) in enumerate(self.STORIES):
             found = [self.show(wire, time, number) for time in ("before", "during")]
-            if kind in ("number", "stock"):  # An increment of the mistaken value writes a value, which stays.
-                kept = str(int(kept) - 1000 + 7)
             self.assertEqual(found, [undone, kept], "against the model: %s on a %s, in the same cluster" % (writes, kind))
 
 

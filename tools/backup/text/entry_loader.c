@@ -106,6 +106,14 @@ static const entry_t *s_entry (const job_t *job)
 
 /* ---- requests ---- */
 
+static bool s_has_count (const entries_t *entries)
+{
+    for (size_t i = 0; i < entries->count; i++)
+        if (entries->items[i].is_count)
+            return true;
+    return false;
+}
+
 static void s_send (loader_t *self, job_t *job, step_t step, request_t *request)
 {
     static const char *const ops[] = {"get",    "put", "add",   "delete", "get",   "restore",
@@ -116,6 +124,9 @@ static void s_send (loader_t *self, job_t *job, step_t step, request_t *request)
         GIVE (request, request, field, bytes_lend (entry->field));
     if (step == STEP_GET_WHOLE)
         GIVE (request, request, strict, true);
+    /* Setting a count takes the present one, which other gets may add to the value (view.h). */
+    if ((step == STEP_GET || step == STEP_GET_ALL) && s_has_count (&job->entries))
+        GIVE (request, request, overrules, true);
     const char *op = ops[step];
     if (step == STEP_EXPIRE && request->persist) {
         op = "persist";

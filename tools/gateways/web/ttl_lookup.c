@@ -18,12 +18,14 @@ static json_t *s_list (const object_t *object, uint64_t now_ms)
         uint64_t until_ms = view_item_until (item);
         if (item->is_counter)
             continue;
+        uint8_t room[NUMBER_TEXT_BYTES];
+        bytes_t value = view_item_show (all, item, room);
         json_t *ttl = until_ms < UINT64_MAX
                           ? json_integer ((json_int_t) ((until_ms - now_ms + 999) / 1000))
                           : NULL;
         json_array_append_new (list,
                                json_pack ("{s:o,s:o,s:o?}", "field", print_json_bytes (item->field),
-                                          "value", print_json_bytes (item->value), "ttl", ttl));
+                                          "value", print_json_bytes (value), "ttl", ttl));
     }
     free (all.items);
     return list;

@@ -47,6 +47,9 @@ static void s_give_item (get_reply_t *read, const char *word)
 get_reply_t redis_rig_read (const char *key)
 {
     get_reply_t read = {.context = bytes_text ("context"), .tag = bytes_text ("tag")};
+    if (*key != '<')
+        GIVE (get_reply, &read, sums, true);
+    key += *key == '<' ? 2 : 0;
     for (; *key; key += strcspn (key, " "), key += *key == ' ')
         if (*key == '@') {
             read.ttl_ms = strtoull (key + 1, NULL, 10);
@@ -57,6 +60,10 @@ get_reply_t redis_rig_read (const char *key)
             read.omitted.count = 1 + prefixes.count;
             read.omitted.items = memory_new (read.omitted.count, sizeof (count_t));
             read.omitted.items[0].count = strtoll (key + 1, NULL, 10);
+        } else if (*key == '!') {
+            value_times_list_t *times = &read.fields.items[read.fields.count - 1].times;
+            times->items = memory_new (times->count = 1, sizeof (value_times_t));
+            times->items[0].ends = RIG_NOW_MS + strtoull (key + 1, NULL, 10);
         } else if (*key == '~') {
             read.times.items = memory_new (read.times.count = 1, sizeof (value_times_t));
             read.times.items[0].written = strtoull (key + 1, NULL, 10);
@@ -98,6 +105,10 @@ static void s_note_change (const change_t *change)
         cases_note (" %.*s", SHOWN (change->value));
     if (HAS (change, change, amount))
         cases_note (" %" PRId64, change->amount);
+    if (HAS (change, change, keep_ends))
+        cases_note (" keeping %" PRIu64, change->keep_ends - RIG_NOW_MS);
+    if (HAS (change, change, ttl))
+        cases_note (" ttl %" PRIu32, change->ttl);
 }
 
 static void s_note_changes (const request_t *write)

@@ -27,6 +27,8 @@
 #define SYNTAX "-ERR syntax error"
 #define REFUSED "-NOPERM ..."
 
+/*  A key has two more words. `!5000` lets the field before it expire in so many ms. If the first
+ *  word is `<`, a member of the cluster runs the previous release. */
 typedef struct {
     const char *key;
     const char *commands; /* inline commands of one batch, with a LF between them */

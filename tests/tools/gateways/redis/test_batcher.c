@@ -1,7 +1,7 @@
 /*  test_batcher.c - the requests of batches, and what follows each answer (batcher_rig.h). */
 #include "batcher_rig.h"
 
-#define INCR_K "a> INCR k | -> get k decided | <- tag 7 =5 | -> write k put 6 if 7 merge | "
+#define INCR_K "a> INCR k | -> get k decided | <- tag 7 =5 | -> write k add 1 if 7 merge | "
 #define HSET_K "a> HSET k f v | -> get k decided | <- tag 7 | -> write k put f v if 7 merge | "
 #define SETNX_K \
     "a> SETNX k v | -> get k decided | <- tag 7 | -> write k delete, put v persist if 7 merge | "
@@ -19,9 +19,11 @@ Test (batcher, a_write_that_depends_on_its_read_is_decided)
         {"a condition", SETNX_K "<- ok | a< :1"},
         {"a delete", "a> DEL k | -> get k decided | <- tag 7 =5 | -> write k delete if 7 merge | "
                      "<- ok | a< :1"},
-        {"a script writes sums",
+        {"a script's increment stays one",
          "a> EVAL \"return redis.call('incr', KEYS[1])\" 1 k | -> get k decided | <- tag 7 =5+2 | "
-         "-> write k put 8 if 7 merge | <- ok | a< :8"},
+         "-> write k add 1 if 7 merge | <- ok | a< :8"},
+        {"an older node gets the sum", "a> INCR k | -> get k decided | <- tag 7 < =5+2 | "
+                                       "-> write k put 8 if 7 merge | <- ok | a< :8"},
         {"a SET after a read in its MULTI",
          "a> MULTI\nGET k\nSET k v\nEXEC | -> get k decided | a< +OK +QUEUED +QUEUED | "
          "<- tag 7 =5 | -> write k delete, put v persist if 7 merge | <- ok | a< *2 $1 5 +OK"},
@@ -116,7 +118,7 @@ Test (batcher, a_defeated_batch_runs_again)
     static const batcher_case_t cases[] = {
         {"on the new state",
          INCR_K DEFEAT "-> get k decided | <- tag 8 =5+1 | "
-                       "-> write k put 7 if 8 merge | <- ok | a< :7 | merged 0"},
+                       "-> write k add 1 if 8 merge | <- ok | a< :7 | merged 0"},
         {"a lock is lost", SETNX_K DEFEAT "-> get k decided | <- tag 8 =other | a< :0"},
         {"a watched key has changed",
          "a> WATCH k | -> get k decided | <- tag 7 =5 | a< +OK | a> MULTI\nDEL k\nEXEC | "
@@ -176,7 +178,7 @@ Test (batcher, a_late_answer_serves_only_earlier_commands)
         {"replies keep their order",
          "a> GET k\nGET j | -> get k | -> get j | <-2 =2 | +900 | <- =1 | a< $1 1 $1 2"},
         {"a read before a write does not wait for it",
-         "a> GET k\nINCR k | -> get k decided | <- tag 7 =5 | -> write k put 6 if 7 merge | "
+         "a> GET k\nINCR k | -> get k decided | <- tag 7 =5 | -> write k add 1 if 7 merge | "
          "a< $1 5 | <- ok | a< :6"},
     };
     BATCHER_RIG_RUN (cases);
@@ -252,7 +254,7 @@ Test (batcher, a_lost_connection_repeats_no_effect)
          SET_K "<- unknown | -> write k delete, put v persist again sloppy | <- unavailable | "
                "a< -ERR the outcome is unknown..."},
         {"a client's commands outlast it", "a> INCR k | -> get k decided | a leaves | "
-                                           "<- tag 7 =5 | -> write k put 6 if 7 merge | <- ok"},
+                                           "<- tag 7 =5 | -> write k add 1 if 7 merge | <- ok"},
     };
     BATCHER_RIG_RUN (cases);
 }

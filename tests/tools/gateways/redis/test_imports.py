@@ -38,8 +38,14 @@ class Imports(ClusterCase):
         self.move(cluster, "import", "first")
         self.assertEqual(self.count(wire, 1), 111)
 
+    def test_increments_on_top_of_a_value(self):
+        self.expect_merged_increments()
+
     def test_relaxed_increments_on_top_of_a_value(self):
-        cluster, wire = self.begin("--relaxed", "k")
+        self.expect_merged_increments("--relaxed", "k")
+
+    def expect_merged_increments(self, *options):
+        cluster, wire = self.begin(*options)
         wire("SET", "k", 100)
         for name in ("first", "second"):
             self.count(wire, 5)
@@ -47,7 +53,7 @@ class Imports(ClusterCase):
         self.move(cluster, "import", "first")
         self.assertEqual(wire("GET", "k"), b"110")
 
-        other, wire = self.begin("--relaxed", "k")
+        other, wire = self.begin(*options)
         self.move(other, "import", "first")
         self.assertEqual(self.count(wire, 1), 106)
         for arguments in (["second", "--merge"], ["first"]):

@@ -2,7 +2,7 @@
 #include "batcher_rig.h"
 
 #define READ "-> get k decided | "
-#define WRITE READ "<- tag 7 =5 | -> write k put 6 if 7 merge | "
+#define WRITE READ "<- tag 7 =5 | -> write k add 1 if 7 merge | "
 /*  The gateway wins once, but the node has seen a rival. */
 #define RIVAL "a> INCR k | " WRITE "<- contested | a< :6 | "
 #define ASKS RIVAL "a> INCR k | -> turn k ask | "
@@ -37,7 +37,7 @@ Test (key_turn, a_turn_ends_with_its_batch)
 {
     static const batcher_case_t cases[] = {
         {"a write, for all that have come meanwhile",
-         ASKS "b> INCR k | <- waited | " READ "<- tag 7 =5 | -> write k put 7 if 7 merge | "
+         ASKS "b> INCR k | <- waited | " READ "<- tag 7 =5 | -> write k add 2 if 7 merge | "
               "<- ok | " ENDS "a< :6 | b< :7 | <- ok"},
         {"nothing to write", RIVAL "a> SETNX k v | -> turn k ask | <- granted | " READ
                                    "<- tag 7 =5 | " ENDS "a< :0 | <- ok"},

@@ -193,7 +193,7 @@ Test (lanes, a_session_waits_for_slow_or_silent_nodes)
 
 #define GETS_IN_SILENCE "silence | a> GET k | -> get k | "
 #define AGAIN SILENT_3_S "-> get k | "
-#define INCREMENTS "-> get k decided | <- tag 7 =5 | -> write k put 6 if 7 merge | "
+#define INCREMENTS "-> get k decided | <- tag 7 =5 | -> write k add 1 if 7 merge | "
 #define HAS_RETURNED "silence | +7000 | nodes answer | "
 #define GIVES_UP "+3000 | <- late silent timeout | a< -TRYAGAIN ..."
 #define NOT_IN_TIME "< -TRYAGAIN the nodes have not answered in time..."

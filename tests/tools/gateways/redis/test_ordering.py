@@ -119,10 +119,13 @@ class OneRedis(ClusterCase):
 
     def test_each_command_on_an_exact_key_is_decided(self):
         tap = TappedGateway(self, self.cluster[0], "--relaxed", "*", "--exact", "stock*")
-        for line, reply, sent in (("SET stock 5", b"OK", 2), ("EXPIRE stock 900", 1, 2), ("DECR stock", 4, 2), ("GET stock", b"4", 1),
+        for line, reply, sent in (("SET stock 6", b"OK", 2), ("DECR stock", 5, 2),
+                                  ("EXPIRE stock 900", 1, 2), ("DECR stock", 4, 2), ("GET stock", b"4", 1),
                                   ("GETEX stock EX 800", b"4", 2), ("PERSIST stock", 1, 2), ("MSET stock 9", b"OK", 2),
                                   ("INCRBY stock 2", 11, 2), ("TTL stock", -1, 1), ("DEL stock", 1, 2), ("EXPIRE stock 9", 0, 1)):
             self.assertEqual((tap(line), [shown(request) for request in tap.requests]), (reply, DECIDED[:sent]), line)
+        tap("SET stock 5 EX 900")  # The first increment has to learn whether that time is the key's or the value's.
+        self.assertEqual((tap("DECR stock"), [shown(request) for request in tap.requests]), (4, [DECIDED[0], "get strict", DECIDED[1]]))
         with self.assertRaisesRegex(AssertionError, "NOPERM .*--exact"):
             tap("RENAME stock old")
 

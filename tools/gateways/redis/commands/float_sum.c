@@ -57,6 +57,6 @@ void float_sum_add (action_t *action, key_copy_t *key, key_type_t type, bytes_t 
     bytes_t sum = s_write (before + amount, room);
     if (!action_check_size (action, sum.size))
         return;
-    key_copy_put (key, type, name, bytes_copy (sum.data, sum.size));
+    key_copy_put_sum (key, type, name, bytes_copy (sum.data, sum.size));
     resp_bulk (&action->reply, sum);
 }

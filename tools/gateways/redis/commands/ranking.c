@@ -174,13 +174,23 @@ static void s_end_change (key_copy_t *key, bytes_t name, ranking_t *self)
     key->ranking = self;
 }
 
-void ranking_put (key_copy_t *key, bytes_t name, double score)
+static void s_put (key_copy_t *key, bytes_t name, double score, typeof (key_copy_put) *put)
 {
     char room[REDIS_SCORE_BYTES];
     bytes_t value = redis_score_value (room, score);
     ranking_t *self = s_begin_change (key, name);
-    key_copy_put (key, KEY_ZSET, name, bytes_copy (value.data, value.size));
+    put (key, KEY_ZSET, name, bytes_copy (value.data, value.size));
     s_end_change (key, name, self);
+}
+
+void ranking_put (key_copy_t *key, bytes_t name, double score)
+{
+    s_put (key, name, score, key_copy_put);
+}
+
+void ranking_put_sum (key_copy_t *key, bytes_t name, double score)
+{
+    s_put (key, name, score, key_copy_put_sum);
 }
 
 void ranking_add (key_copy_t *key, bytes_t name, double amount)

@@ -34,8 +34,10 @@ ranks_t ranking_between (key_copy_t *key, redis_score_bound_t min, redis_score_b
 /*  Returns the members of these ranks, until the next change; or NULL if the copy is `lacking`. */
 const ranked_t *ranking_members (key_copy_t *key, ranks_t ranks);
 
-/*  These two create the key and the member. An amount is whole, and goes into the counter. */
+/*  These create the key and the member. A sum is as in key_copy_put_sum. An amount is whole, and
+ *  goes into the counter. */
 void ranking_put (key_copy_t *key, bytes_t name, double score);
+void ranking_put_sum (key_copy_t *key, bytes_t name, double score);
 void ranking_add (key_copy_t *key, bytes_t name, double amount);
 /*  Returns whether there was such a member. */
 bool ranking_remove (key_copy_t *key, bytes_t name);
