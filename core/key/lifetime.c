@@ -56,7 +56,7 @@ bool lifetime_has_fields (const object_t *object, const context_t *seen, uint64_
         const sibling_t *sibling = &object->siblings.items[i];
         if (sibling->field.size > 0 && sibling_is (sibling, KINDS_LIVE) &&
             (seen == NULL || !object_covers (seen, sibling)) &&
-            (!running || key_expiry_of (&ends, sibling) > time_ms))
+            (!running || key_expiry_visible_until (&ends, sibling) > time_ms))
             return true;
     }
     return false;

@@ -19,7 +19,7 @@ bool lifetime_is_void (const object_t *object, uint64_t time_ms);
 
 /*  Returns true if the key has fields. A put of its own value then keeps them and the expiry time.
  *  Fields that `seen` covers are ignored; `seen` may be NULL. While an expiry time has yet to pass,
- *  the fields of earlier lifetimes are ignored too. */
+ *  expired fields are ignored too, so the answer does not depend on their removal from the disk. */
 bool lifetime_has_fields (const object_t *object, const context_t *seen, uint64_t time_ms);
 
 /*  Returns true if the client has seen this expiry version. After a read of one field, the context

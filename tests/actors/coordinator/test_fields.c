@@ -1,6 +1,8 @@
 /*  test_fields.c - reads and writes of a key's fields: the values and the context in a reply. */
 #include "put_rig.h"
 
+#include "core/key/key_expiry.h"
+
 static const dot_t s_dots[] = {{.actor = 1, .counter = 1}, {1, 2}, {1, 3}, {1, 4}};
 
 /*  Asks, and node 1 answers with a key that has an own value, milk, and two of eggs. */
@@ -61,6 +63,37 @@ Test (fields, a_context_covers_what_its_reply_shows)
     cr_assert_eq (s_covered (&got), 15);
     codec_clear (&get_reply_schema, &got);
     rig_close (&rig);
+}
+
+/*  Returns true if a put with the context of a plain get would remove the key's expiry time. The
+ *  key has a value, and a field with this `ttl`. */
+static bool s_covers_expiry (uint64_t field_ends_ms)
+{
+    rig_t rig;
+    get_reply_t got;
+    rig_open (&rig, 1, 1, 1);
+    dot_t reach = s_dots[2];
+    sibling_t siblings[] = {{.dot = s_dots[0], .value = bytes_text ("own")},
+                            {.dot = s_dots[1], .field = bytes_text ("eggs"), .ends = field_ends_ms},
+                            key_expiry_make (s_dots[2], 1, rig.drive.wall_ms + 60000)};
+    object_t object = {.context = {.vv = {&reach, 1}}, .siblings = {siblings, 3}};
+    request_t request = rig_about ("get");
+    rig_ask (&rig, &request);
+    rig_found (&rig, 1, object_encode (&object));
+    rig_reply (&rig, &get_reply_schema, &got, "ok");
+    context_t context = rig_context (got.context);
+    bool covers = object_covers (&context, &siblings[2]);
+    context_clear (&context);
+    bytes_clear (&siblings[2].value);
+    codec_clear (&get_reply_schema, &got);
+    rig_close (&rig);
+    return covers;
+}
+
+Test (fields, an_expired_field_keeps_no_expiry_time_of_the_key)
+{
+    cr_assert_not (s_covers_expiry (0));
+    cr_assert (s_covers_expiry (1000));
 }
 
 /*  Delivers a ring in which all members support fields, and fields are in use. */

@@ -37,13 +37,11 @@ class Reference:
     def __init__(self):
         self.versions, self.made = [], 0
         self.ends = {}  # by key
-        self.lapsed = set()  # keys that have had a field that ended
 
     def run(self, operation, arguments):
         wanted = {"status": "ok", **getattr(self, operation)(**arguments)}
         ended = [one for one in self.versions if BRIEF in (one.ttl, self.end(one.key))]
         self.drop(ended)
-        self.lapsed |= {one.key for one in ended if one.field}
         self.ends = {key: end for key, end in self.ends.items() if self.find(key)}
         return wanted
 
@@ -58,10 +56,7 @@ class Reference:
 
     def has_plain_end(self, key):
         """Whether the key has an end that goes with its own value."""
-        plain = key in self.ends and not self.has_fields(key)
-        if plain and key in self.lapsed:
-            raise Unpromised("an ended field keeps the key's end until its space is freed")
-        return plain
+        return key in self.ends and not self.has_fields(key)
 
     def end(self, key):
         return self.ends[key].ttl if key in self.ends else NEVER
