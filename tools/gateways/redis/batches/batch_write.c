@@ -5,6 +5,8 @@
 #include <sys/param.h>
 
 #include "batch_request.h"
+#include "core/hash.h"
+#include "core/key/context.h"
 #include "fast_path.h"
 #include "key_turn.h"
 #include "lanes.h"
@@ -328,6 +330,19 @@ static void s_shrink_frame (batch_t *self)
     *tag = bytes_view (self->frame.data, tag->size);
 }
 
+/*  Returns true if the read's expiry time is only the `ttl` of a value. The reply does not tell,
+ *  but its context has the key's own expiry time. */
+static bool s_ends_with_values (const batch_t *self)
+{
+    context_t opened;
+    seen_times_t seen;
+    if (self->read.ends == 0 ||
+        context_open (self->read.context, hash_bytes (self->queue->key), &opened, &seen) != 0)
+        return false;
+    context_clear (&opened);
+    return self->read.context.size > 0 && seen.lifetime.ends_ms != self->read.ends;
+}
+
 void batch_write_begin (batch_t *self)
 {
     batcher_t *batcher = self->queue->batcher;
@@ -342,6 +357,7 @@ void batch_write_begin (batch_t *self)
     batch_clear_request (self);
     if (writer) /* A very long key is stored under a hash, and a field keeps its end. */
         self->copy.tail = redis_layout_tail (writer->database, *action_key (&writer->action, 0));
+    self->copy.ends_with_values = writer && s_ends_with_values (self);
     int max_wait_ms = (int) lanes_max_wait_ms (self->queue);
     if (!writer || !key_copy_write (&self->copy, max_wait_ms, &self->request)) {
         batch_end (self);
