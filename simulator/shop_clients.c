@@ -176,6 +176,12 @@ static void s_describe (const shop_write_t *write, change_t *room, request_t *re
         GIVE (request, request, replace, true);
 }
 
+/*  Half of the own keys get default quorums alone. */
+static bool s_keeps_defaults (const sim_t *sim, const shopper_t *self)
+{
+    return self->key == self->own && self->key % 8 < 4 && shop_history_knows_quorums (sim);
+}
+
 /*  Sends to any node, so that homes often know less than their clients. */
 static void s_ask (sim_t *sim, uint32_t client, stage_t stage, request_spec_t spec)
 {
@@ -183,26 +189,30 @@ static void s_ask (sim_t *sim, uint32_t client, stage_t stage, request_spec_t sp
     self->stage = stage;
     spec.client = client;
     spec.key = self->key;
+    spec.explain |= s_keeps_defaults (sim, self); /* It tells whether a fallback has counted. */
     spec.change = NO_CHANGE;
     sim->clients[client].home =
         (uint32_t) rng_below (&sim->clients[client].rng, sim->plan.nodes_count);
     random_clients_ask (sim, client, &spec, random_clients_choose_node (sim, client));
 }
 
-/*  The clients of every other common key use strict quorums alone. */
+/*  The other own keys, and half of the common keys, get strict quorums alone. */
 static bool s_draw_strict (const sim_t *sim, const shopper_t *self, rng_t *rng)
 {
+    if (s_keeps_defaults (sim, self))
+        return false;
     return self->key == self->own || (self->key % 8 >= 4 && !sim->plan.resets) || s_one_in (rng, 5);
 }
 
 /*  Reads at least these fields. */
 static void s_read (sim_t *sim, uint32_t client, stage_t stage, unsigned fields)
 {
+    const shopper_t *self = &sim->shop_clients->items[client];
     rng_t *rng = &sim->clients[client].rng;
     request_spec_t spec = {.op = stage == STAGE_READ && s_one_in (rng, 6) ? OP_TTL : OP_GET};
     bool all = __builtin_popcount (fields) != 1 || s_one_in (rng, 2);
-    spec.strict = s_draw_strict (sim, &sim->shop_clients->items[client], rng);
-    spec.r = !spec.strict && !s_one_in (rng, 3);
+    spec.strict = s_draw_strict (sim, self, rng);
+    spec.r = !spec.strict && !s_keeps_defaults (sim, self) && !s_one_in (rng, 3);
     spec.field = all ? 0 : (uint8_t) __builtin_ctz (fields);
     if (spec.op == OP_GET) {
         spec.fields = spec.explain = all;
@@ -259,13 +269,15 @@ static void s_write (sim_t *sim, uint32_t client, const shop_basis_t *basis)
         return;
     }
     shop_write_t *write = self->write = &key->writes[key->count];
-    bool safe = !scenario_loses (&sim->plan) && !scenario_reconfigures (&sim->plan);
+    bool may_lower_w = !scenario_loses (&sim->plan) && !scenario_reconfigures (&sim->plan) &&
+                       !s_keeps_defaults (sim, self);
     *write = self->draft;
     write->id[0] = (uint8_t) self->key;
     write->id[1] = (uint8_t) key->count++;
     write->strict = s_draw_strict (sim, self, rng);
-    write->w =
-        !write->strict && safe && !write->replace && !s_one_in (rng, 3) ? 1 : sim->plan.settings.w;
+    write->w = !write->strict && may_lower_w && !write->replace && !s_one_in (rng, 3)
+                   ? 1
+                   : sim->plan.settings.w;
     write->sent_us = sim->now_us;
     if (basis != NULL)
         write->basis = shop_history_copy (basis);

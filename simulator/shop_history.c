@@ -42,6 +42,11 @@ void shop_history_learn (shop_key_t *key, const shop_basis_t *basis)
     key->bases[0] = shop_history_copy (basis);
 }
 
+bool shop_history_knows_quorums (const sim_t *sim)
+{
+    return sim->plan.regions_count == 0 && sim->plan.first_n == 0;
+}
+
 bool shop_history_is_sure (const shop_key_t *key, bool strict, uint64_t sent_us)
 {
     return strict && key->unsure_us < sent_us;

@@ -34,6 +34,7 @@ typedef struct {
                           /* The rest is for checkers/one_server.h. */
     unsigned fields;      /* that were read and compared; 0: none */
     uint32_t mints;       /* of the key at that time */
+    bool weak;            /* The read may have missed an acknowledged write. */
     bool over;            /* the key had an end, and showed nothing */
     bool expired;         /* The key's expiry time had passed. */
     bool has_fields;      /* it had fields that had not ended */
@@ -62,7 +63,7 @@ typedef struct {
     bool keep_ttl;
     bool replace;         /* checkers/blind_writes.h adds to the `basis` of such a write. */
     bool keeps_expiry;    /* At each mint, its context had the key's current expiry time. */
-    bool inherits_expiry; /* The write has no context, and its home had missed a write. */
+    bool inherits_expiry; /* It has no context, and its home was uninformed (one_server.h). */
     bool strict;
     bool by_owners; /* A default quorum of owners has acknowledged it. */
     uint8_t w;
@@ -83,10 +84,9 @@ typedef struct {
     bool left;                /* the history has more than one legal outcome */
     const shop_write_t *last; /* that was applied; NULL: none */
     bool anew;                /* that write began a new key */
-    bool had_expiry;    /* The key once had an expiry time, which a stale home may still hold. */
-    shop_items_t items; /* also those that have ended */
-    uint64_t end_ms;    /* of the key */
-    uint64_t began_ms;  /* when the previous lifetime expired; a slow clock still shows it */
+    shop_items_t items;       /* also those that have ended */
+    uint64_t end_ms;          /* of the key */
+    uint64_t began_ms;        /* when the previous lifetime expired; a slow clock still shows it */
     uint64_t ends_ms[NAMES_FIELDS][SHOP_WRITES_MAX]; /* of each item by itself */
 } shop_server_t;
 
@@ -111,6 +111,9 @@ shop_basis_t shop_history_copy (const shop_basis_t *basis);
 /*  Keeps a copy as the newest context of the key. */
 void shop_history_learn (shop_key_t *key, const shop_basis_t *basis);
 
+/*  Whether any two default quorums meet. The shop's checkers know neither which regions meet, nor
+ *  the default quorums of a changing n. */
+bool shop_history_knows_quorums (const sim_t *sim);
 /*  Whether a request that was sent at `sent_us` reads all strict writes acknowledged before. */
 bool shop_history_is_sure (const shop_key_t *key, bool strict, uint64_t sent_us);
 /*  Whether the write is not forfeit, and owners have acknowledged it before `sent_us`. */

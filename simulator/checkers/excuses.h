@@ -10,6 +10,7 @@
 void excuses_watch (sim_t *sim, const node_t *self, role_id_t role);
 
 bool excuses_full_disk (const sim_t *sim, uint64_t since_us);
+/*  Returns true if a node of a shop has gone by a wrong time since `since_us`. */
 bool excuses_wrong_clock (const sim_t *sim, uint64_t since_us);
 /*  Returns true if a disk has failed since `since_us`, if a copy of the key is damaged, or if a
  *  rebuild after damage is under way. */

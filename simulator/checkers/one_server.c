@@ -44,18 +44,21 @@ static bool s_ends_within (const shop_server_t *self, unsigned fields, uint64_t 
     return false;
 }
 
-/*  Whether a request has one legal outcome. With a clock that is behind, it may or may not find
- *  what the owners remove. */
-static bool s_is_decided (const sim_t *sim, const shop_key_t *key, bool strict, uint64_t sent_us,
+/*  Whether a request that reads a quorum of owners has one legal outcome. With a clock that is
+ *  behind, it may or may not find what the owners remove. */
+static bool s_is_decided (const sim_t *sim, const shop_key_t *key, uint64_t sent_us,
                           uint64_t wall_ms)
 {
     const shop_server_t *self = &key->server;
+    const shop_write_t *last = self->last;
     uint64_t passed_ms = clocks_passed_ms (sim);
-    return !self->left && wall_ms >= self->began_ms &&
-           shop_history_is_sure (key, strict, sent_us) &&
-           (self->last == NULL || shop_history_precedes (self->last, sent_us)) &&
-           !s_ends_within (self, SHOP_ALL, wall_ms, passed_ms) &&
-           (self->end_ms <= wall_ms || self->end_ms > passed_ms);
+    bool overlaps = last != NULL && (last->acked_us == 0 || last->acked_us >= sent_us);
+    bool behind = wall_ms < self->began_ms || s_ends_within (self, SHOP_ALL, wall_ms, passed_ms) ||
+                  (self->end_ms > wall_ms && self->end_ms <= passed_ms);
+    return !self->left && shop_history_is_sure (key, true, sent_us) &&
+           !exemptions_apply (sim, EXEMPT_RACED_KEY, overlaps) &&
+           !exemptions_apply (sim, EXEMPT_WEAK_QUORUM, last != NULL && !last->by_owners) &&
+           !exemptions_apply (sim, EXEMPT_WRONG_CLOCK, behind);
 }
 
 /* ---- writes ---- */
@@ -67,33 +70,17 @@ static bool s_is_plain (const shop_write_t *write)
            write->basis.context.size > 0 && !write->basis.has_fields;
 }
 
-/*  Whether the write's outcome depends on what its home knows. */
-static bool s_needs_home (const sim_t *sim, const shop_key_t *key, const shop_write_t *write,
-                          uint64_t wall_ms)
-{
-    const shop_server_t *self = &key->server;
-    bool ends = write->key_end.ttl_ms > 0, blind = write->basis.context.size == 0;
-    bool ordered = ends || (sim->history.latest && (write->puts & SHOP_OWN));
-    bool notes = blind && !ends && self->had_expiry && self->end_ms == SHOP_NEVER;
-    bool revives = blind && ends && self->began_ms > 0; /* its home may see the old key alive */
-    return !write->basis.over &&
-           (notes || revives || s_is_over (self, wall_ms) ||
-            (blind && ordered && shop_history_is_skewed (sim, key)) ||
-            (ends && s_ends_within (self, SHOP_OWN, wall_ms, SHOP_NEVER - 1)));
-}
-
 static bool s_can_follow (const sim_t *sim, const shop_key_t *key, const shop_write_t *write,
-                          uint64_t wall_ms)
+                          const shop_mint_t *mint)
 {
-    const shop_server_t *self = &key->server;
     const shop_basis_t *basis = &write->basis;
     bool fresh =
         basis->mints == key->mints && ((write->puts | write->deletes) & ~basis->fields) == 0;
-    /* Fields that have ended count until the owners remove them. */
-    bool vague = s_is_plain (write) && !basis->over && self->end_ms != SHOP_NEVER &&
-                 s_last (self, SHOP_ALL & ~SHOP_OWN) > 0;
-    return write->mints == 0 && (basis->context.size == 0 || fresh) && !vague &&
-           s_is_decided (sim, key, write->strict, write->sent_us, wall_ms);
+    return s_is_decided (sim, key, write->sent_us, mint->wall_ms) &&
+           !exemptions_apply (sim, EXEMPT_WEAK_QUORUM, mint->weak || basis->weak) &&
+           !exemptions_apply (sim, EXEMPT_RACED_KEY,
+                              write->mints > 0 || (basis->context.size > 0 && !fresh)) &&
+           !exemptions_apply (sim, EXEMPT_UNINFORMED_HOME, mint->uninformed);
 }
 
 /*  The own end of the value that the write puts. `expires`: the key is alive, and has an end. */
@@ -130,17 +117,16 @@ static void s_write_field (const sim_t *sim, shop_key_t *key, const shop_write_t
     self->ends_ms[field][write->id[1]] = ends_ms;
 }
 
-void one_server_write (const sim_t *sim, shop_key_t *key, const shop_write_t *write,
-                       uint64_t wall_ms, bool informed)
+void one_server_write (sim_t *sim, shop_key_t *key, const shop_write_t *write,
+                       const shop_mint_t *mint)
 {
     shop_server_t *self = &key->server;
-    self->left =
-        self->left ||
-        exemptions_apply (sim, EXEMPT_RACED_KEY, !s_can_follow (sim, key, write, wall_ms)) ||
-        exemptions_apply (sim, EXEMPT_UNINFORMED_HOME,
-                          !informed && s_needs_home (sim, key, write, wall_ms));
+    uint64_t wall_ms = mint->wall_ms;
+    self->left = !s_can_follow (sim, key, write, mint);
     bool renews = write->op == OP_EXPIRE || write->op == OP_PERSIST;
-    bool had_expiry = self->had_expiry || self->end_ms != SHOP_NEVER;
+    if (renews && !self->left && s_min (s_last (self, SHOP_ALL), self->end_ms) <= wall_ms)
+        sim_fail (sim, "key-end", "write %u renews key-%u, which one server does not have",
+                  write->id[1], write->id[0]);
     bool expired = self->end_ms <= wall_ms || write->basis.expired;
     /* A writer that has seen the key alive keeps its expiry time, even if the key is empty now. */
     if (expired || write->basis.over ||
@@ -152,7 +138,6 @@ void one_server_write (const sim_t *sim, shop_key_t *key, const shop_write_t *wr
     else
         self->anew = false;
     self->last = write;
-    self->had_expiry = had_expiry;
     bool expires = self->end_ms != SHOP_NEVER && !s_is_over (self, wall_ms);
     for (unsigned field = 0; field < NAMES_FIELDS; field++)
         s_write_field (sim, key, write, field, wall_ms, expires);
@@ -160,6 +145,24 @@ void one_server_write (const sim_t *sim, shop_key_t *key, const shop_write_t *wr
         self->end_ms = write->key_end.at_ms;
     else if (s_is_plain (write) || (write->deletes == SHOP_ALL && !write->keep_ttl))
         self->end_ms = SHOP_NEVER;
+}
+
+void one_server_count (sim_t *sim, const shop_write_t *write, unsigned field, int64_t count)
+{
+    const shop_key_t *key = &sim->shop[write->id[0]];
+    const shop_server_t *self = &key->server;
+    /* The reply to a resend has the count of a later moment. */
+    if (self->left || self->last != write || self->end_ms <= clocks_reached_ms (sim))
+        return;
+    int64_t sum = 0;
+    for (unsigned i = 0; i < key->count; i++)
+        if ((key->writes[i].adds >> field & 1) && s_ends (self, field, i) > 0)
+            sum += (int64_t) 1 << 2 * i;
+    if (count != sum)
+        sim_fail (sim, "one-count",
+                  "write %u of key-%u is told the count %llx in field %u; one server has %llx",
+                  write->id[1], write->id[0], (unsigned long long) count, field,
+                  (unsigned long long) sum);
 }
 
 /* ---- reads ---- */
@@ -208,7 +211,8 @@ void one_server_read (sim_t *sim, shop_read_t *read)
     const shop_key_t *key = &sim->shop[attempt->key];
     const shop_server_t *self = &key->server;
     uint64_t wall_ms = clocks_used_ms (sim, &sim->nodes[attempt->node], ROLE_COORDINATOR);
-    if (!s_is_decided (sim, key, attempt->strict, attempt->sent_us, wall_ms))
+    read->basis.weak = !read->sure;
+    if (!read->sure || !s_is_decided (sim, key, attempt->sent_us, wall_ms))
         return;
     sim->score.compared += self->last != NULL;
     for (unsigned field = 0; attempt->op == OP_GET && field < NAMES_FIELDS; field++)
@@ -235,7 +239,8 @@ void one_server_miss (sim_t *sim, uint32_t index)
     const call_t *attempt = &sim->history.attempts[index];
     const shop_key_t *key = &sim->shop[attempt->key];
     uint64_t wall_ms = clocks_reached_ms (sim);
-    if (s_is_decided (sim, key, attempt->strict, attempt->sent_us, wall_ms) &&
+    if ((attempt->strict || shop_history_knows_quorums (sim)) &&
+        s_is_decided (sim, key, attempt->sent_us, wall_ms) &&
         s_min (s_last (&key->server, SHOP_ALL), key->server.end_ms) > wall_ms)
         sim_fail (sim, "renewed", "attempt %u, a renewal, does not find key-%u before its end",
                   index + 1, attempt->key);

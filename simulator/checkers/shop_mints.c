@@ -1,6 +1,7 @@
 /*  shop_mints.c - see shop_mints.h. */
 #include "shop_mints.h"
 
+#include "actors/coordinator/lookup.h"
 #include "core/key/changes.h"
 #include "core/hash.h"
 #include "core/key/counter_share.h"
@@ -58,6 +59,20 @@ static size_t s_unseen (const sim_t *sim, const node_t *node, const mint_t *mint
     object_clear (&object);
     bytes_clear (&all);
     return count;
+}
+
+/*  Returns true if the mint's coordinator still waits for it, and has read r owners for it. */
+static bool s_has_read_quorum (const sim_t *sim, const mint_t *mint)
+{
+    size_t place = mint->request & ((1u << LIMIT_PLACE_BITS) - 1);
+    for (size_t i = 0; i < sim->plan.nodes_count; i++) {
+        const coordinator_t *its = sim->nodes[i].actors[ROLE_COORDINATOR].core;
+        const operation_t *operation = its && place < its->capacity ? its->table[place] : NULL;
+        if (operation != NULL && operation->id == mint->request &&
+            bytes_equal (operation->key, mint->key))
+            return lookup_is_quorum (operation);
+    }
+    return false;
 }
 
 shop_home_t shop_mints_before (const sim_t *sim, const node_t *node, const mint_t *mint)
@@ -280,15 +295,18 @@ void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_
     key->server.left |=
         write->replace && (mint->insists || mint->lease_ms == 0 || !before.complete);
     bool looked = mint->looked_ms > 0;
-    bool reads = write->keep_ttl || write->op == OP_EXPIRE || write->op == OP_PERSIST;
     bool sure = shop_history_is_sure (key, write->strict, write->sent_us);
     uint64_t wall_ms = looked ? mint->looked_ms : clocks_used_ms (sim, node, ROLE_REPLICA);
     excuses_note_time (sim, wall_ms);
     if (looked || excuses_misled (sim, sim->now_us))
         shop_history_lapse (sim, key, wall_ms, sure ? write->sent_us : 0);
-    write->inherits_expiry |= write->basis.context.size == 0 && !looked && !before.complete;
+    shop_mint_t how = {.wall_ms = wall_ms,
+                       .weak = mint->hint || !(write->strict || shop_history_knows_quorums (sim)),
+                       .uninformed = looked && !before.complete && !s_has_read_quorum (sim, mint)};
+    write->inherits_expiry |=
+        write->basis.context.size == 0 && !before.complete && (how.weak || how.uninformed);
     key->server.left |= s_times_disagree (sim, node, mint, write, wall_ms);
-    one_server_write (sim, key, write, wall_ms, looked || reads || before.complete);
+    one_server_write (sim, key, write, &how);
     trace_say (&sim->trace, sim->now_us, "node%zu mints write %u of key-%u at %llu%s%s%s",
                node->index + 1, write->id[1], write->id[0], (unsigned long long) wall_ms,
                looked ? ", after a lookup" : "", before.complete ? "" : ", and had missed some",

@@ -297,13 +297,35 @@ static void s_require (sim_t *sim, const shop_read_t *read, unsigned number, uns
     }
 }
 
-/*  Returns true if the request is strict, or had a default quorum and no fallback took part. The
- *  shop's checkers know neither which regions meet, nor the default quorums of a changing n. */
-static bool s_is_by_owners (const sim_t *sim, const call_t *attempt, bool usual_quorum)
+static bool s_is_owners_answer (const attempt_t *attempt)
 {
-    bool simple = sim->plan.regions_count == 0 && sim->plan.first_n == 0;
+    return bytes_equal (attempt->role, bytes_text ("owner")) &&
+           (bytes_equal (attempt->result, bytes_text ("stored")) ||
+            bytes_equal (attempt->result, bytes_text ("found")) ||
+            bytes_equal (attempt->result, bytes_text ("absent")));
+}
+
+/*  Counts the nodes that have answered as owners. A reply without `explain` has none. */
+static size_t s_count_owners (const attempt_list_t *explain)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < explain->count; i++) {
+        const attempt_t *one = &explain->items[i];
+        bool counts = s_is_owners_answer (one);
+        for (const attempt_t *other = explain->items; counts && other < one; other++)
+            counts = !s_is_owners_answer (other) || !bytes_equal (other->node, one->node);
+        count += counts;
+    }
+    return count;
+}
+
+/*  Returns true if the request is strict, or had a default quorum for which no fallback counted. */
+static bool s_is_by_owners (const sim_t *sim, const call_t *attempt, const attempt_list_t *explain,
+                            uint8_t need, uint8_t usual)
+{
     return attempt->strict ||
-           (simple && usual_quorum && history_is_by_owners (&sim->history, attempt));
+           (shop_history_knows_quorums (sim) && need >= usual &&
+            (history_is_by_owners (&sim->history, attempt) || s_count_owners (explain) >= need));
 }
 
 static void s_judge (sim_t *sim, const shop_read_t *read, bool sure)
@@ -381,7 +403,7 @@ void shop_replies_read (sim_t *sim, uint32_t index, status_t status, const get_r
     const call_t *attempt = &sim->history.attempts[index];
     shop_key_t *key = &sim->shop[attempt->key];
     bool all = attempt->fields || (attempt->op == OP_TTL && attempt->field == 0);
-    bool by_owners = s_is_by_owners (sim, attempt, attempt->r >= sim->plan.settings.r);
+    bool by_owners = s_is_by_owners (sim, attempt, &got->explain, attempt->r, sim->plan.settings.r);
     bool sure = !exemptions_apply (sim, EXEMPT_WEAK_QUORUM, !by_owners) &&
                 !exemptions_of_unnoticed (
                     sim, shop_history_is_sure (key, true, attempt->sent_us) ? 0 : key->unnoticed);
@@ -445,6 +467,20 @@ static void s_learn (const sim_t *sim, shop_key_t *key, const shop_write_t *writ
     shop_history_learn (key, &basis);
 }
 
+/*  `counts` has one item for each increment of a `write`, in the order of the fields. */
+static void s_compare_counts (sim_t *sim, const shop_write_t *write, bytes_t frame,
+                              count_list_t counts)
+{
+    add_reply_t added;
+    if (write->op == OP_ADD && codec_decode (&add_reply_schema, frame, &added, NULL) == 0) {
+        one_server_count (sim, write, (unsigned) __builtin_ctz (write->adds), added.count);
+        codec_clear (&add_reply_schema, &added);
+    }
+    for (unsigned field = 0, i = 0; i < counts.count; field++)
+        if (write->adds >> field & 1)
+            one_server_count (sim, write, field, counts.items[i++].count);
+}
+
 void shop_replies_write (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
 {
     const call_t *attempt = &sim->history.attempts[index];
@@ -459,18 +495,22 @@ void shop_replies_write (sim_t *sim, uint32_t index, status_t status, bytes_t fr
         one_server_miss (sim, index);
     if (status != STATUS_OK)
         return;
+    bool valid = codec_decode (&write_reply_schema, frame, &written, NULL) == 0;
     if (write->acked_us == 0) {
         write->acked_us = sim->now_us;
-        write->by_owners = s_is_by_owners (sim, attempt, write->w >= sim->plan.settings.w);
+        write->by_owners =
+            s_is_by_owners (sim, attempt, &written.explain, write->w, sim->plan.settings.w);
     }
     if (renews)
         s_renewed (sim, key, write);
     size_t adds = write->op == OP_WRITE ? (size_t) __builtin_popcount (write->adds) : 0;
-    if (codec_decode (&write_reply_schema, frame, &written, NULL) != 0 || written.acks < write->w ||
-        written.counts.count != adds || (written.ticket.size > 0) != (write->adds != 0) ||
+    if (!valid || written.acks < write->w || written.counts.count != adds ||
+        (written.ticket.size > 0) != (write->adds != 0) ||
         (written.context.size == 0) != (renews || write->op == OP_ADD))
         sim_fail (sim, "contract", "the reply to attempt %u, a %s, has not the fields of that op",
                   index + 1, op_name (write->op));
+    else
+        s_compare_counts (sim, write, frame, written.counts);
     if (written.replaced)
         blind_writes_replaced (key, write);
     twins_answered (sim, attempt, written.context, write->id, &write->ok);
