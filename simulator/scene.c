@@ -50,15 +50,23 @@ void scene_plan (scenario_t *plan, uint32_t nodes, uint8_t n, void (*play) (sim_
     settings->grace_s = 1;
 }
 
-void scene_play (sim_t *sim)
+void scene_forget (sim_t *sim)
 {
-    scene_t *self = sim->scene = memory_new (1, sizeof *self);
-    sim->plan.scene (sim);
+    scene_t *self = sim->scene;
     for (size_t i = 0; i < self->count; i++) {
         codec_clear (&get_reply_schema, &self->calls[i].reply);
         bytes_clear (&self->calls[i].frame);
+        self->calls[i] = (scene_call_t){0};
     }
-    free (self);
+    self->count = 0;
+}
+
+void scene_play (sim_t *sim)
+{
+    sim->scene = memory_new (1, sizeof *sim->scene);
+    sim->plan.scene (sim);
+    scene_forget (sim);
+    free (sim->scene);
     sim->scene = NULL;
 }
 
@@ -120,7 +128,8 @@ const scene_call_t *scene_send (sim_t *sim, const node_t *node, op_t op, request
     scene_t *self = sim->scene;
     assert (self->count < CALLS_COUNT);
     GIVE (request, &request, op, bytes_text (op_name (op)));
-    if (!op_reconfigures (op) && op != OP_BACKGROUND && op != OP_KEYS)
+    if (!op_reconfigures (op) && op != OP_BACKGROUND && op != OP_KEYS &&
+        !HAS (request, &request, key))
         GIVE (request, &request, key, bytes_text (NAMES_SCENE));
     letter_t *letter = side_requests_letter (&request, self->count, CONNECTION_BYTES);
     trace_bytes (&sim->trace, sim->now_us, letter->frame, "scene: call %zu to node%zu, %s",
@@ -370,6 +379,33 @@ void scene_restart (sim_t *sim, node_t *node)
 {
     sim_node_fall (sim, node, FAULT_KILL);
     scene_start (sim, node);
+}
+
+static bool s_is_comparison (const message_t *message)
+{
+    return message->from.role == ROLE_ANTIENTROPY;
+}
+
+/*  A restart ends a pause of anti-entropy, so its messages are held instead. */
+void scene_hold_repair (sim_t *sim, bool held)
+{
+    scene_all_work (sim, "hints", !held);
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        sim->nodes[i].holds = held ? s_is_comparison : NULL;
+}
+
+void scene_take_away (sim_t *sim, node_t *node, scene_away_t how, uint64_t length_us)
+{
+    if (how == SCENE_KILLED) {
+        sim_node_fall (sim, node, FAULT_KILL);
+        sim_after (sim, length_us,
+                   (action_t){.kind = ACTION_RESTART, .who = (uint32_t) node->index});
+    } else if (how == SCENE_PAUSED)
+        node->paused_until_us = node->resumed_us = sim->now_us + length_us;
+    else
+        for (size_t i = 0; i < sim->plan.nodes_count; i++)
+            sim->links[node->index][i].dead_until_us = sim->links[i][node->index].dead_until_us =
+                sim->now_us + length_us;
 }
 
 bool scene_is_state (const message_t *message)

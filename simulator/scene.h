@@ -45,12 +45,14 @@ void scene_reach (sim_t *sim, bool holds, const char *sentence);
 
 /* ---- requests ---- */
 
-/*  Sends a request, with the scene's key if the op needs one. */
+/*  Sends a request, with the scene's key if the op needs one and the request has none. */
 const scene_call_t *scene_send (sim_t *sim, const node_t *node, op_t op, request_t request);
 /*  Sends a request on another key, as load. Its reply is dropped. */
 void scene_offer (sim_t *sim, const node_t *node, op_t op, bytes_t key, request_t request);
 /*  Waits for the reply, or for the request's time-out. */
 const scene_call_t *scene_wait (sim_t *sim, const scene_call_t *call);
+/*  Frees all calls so far, which must have their replies. A long scene needs the room. */
+void scene_forget (sim_t *sim);
 /*  Sends a request that must succeed, or find no value, and returns its reply. */
 const get_reply_t *scene_ask (sim_t *sim, const node_t *node, op_t op, request_t request);
 
@@ -111,6 +113,12 @@ void scene_set_clocks (sim_t *sim, int64_t off_ms);
 void scene_start (sim_t *sim, node_t *node);
 /*  Kills the node first. */
 void scene_restart (sim_t *sim, node_t *node);
+
+/*  Kills, pauses or cuts off a node, which returns by itself after `length_us`. */
+typedef enum { SCENE_KILLED, SCENE_PAUSED, SCENE_CUT_OFF } scene_away_t;
+void scene_take_away (sim_t *sim, node_t *node, scene_away_t how, uint64_t length_us);
+/*  Holds hints and anti-entropy back, or lets them go on. */
+void scene_hold_repair (sim_t *sim, bool held);
 
 /*  For `holds` of a node, these select any state, a proposal, and a state that is no vote. */
 bool scene_is_state (const message_t *message);

@@ -15,6 +15,8 @@ libstories_a_SOURCES = \
 	%D%/lazy_sessions.c %D%/lazy_sessions.h \
 	%D%/listing_scene.c %D%/listing_scene.h \
 	%D%/machine_story.c %D%/machine_story.h \
+	%D%/one_by_one.c %D%/one_by_one.h \
+	%D%/plain_key.c %D%/plain_key.h \
 	%D%/purge_backlog.c %D%/purge_backlog.h \
 	%D%/purge_scenes.c %D%/purge_scenes.h \
 	%D%/read_scenes.c %D%/read_scenes.h \

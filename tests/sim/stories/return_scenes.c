@@ -17,7 +17,6 @@
 #define SPARE_COUNT 2u /* further keys, which no read repairs */
 #define TEXT_BYTES 64u
 
-typedef enum { AWAY_KILLED, AWAY_PAUSED, AWAY_CUT_OFF } away_t;
 typedef enum {
     VERB_SET,
     VERB_INCR,
@@ -109,35 +108,6 @@ static void s_check_all (play_t *self, const node_t *site)
     }
 }
 
-/* ---- nodes ---- */
-
-static bool s_is_comparison (const message_t *message)
-{
-    return message->from.role == ROLE_ANTIENTROPY;
-}
-
-/*  Holds hints and anti-entropy back, or lets them go on. A restart ends a pause of anti-entropy,
- *  so its messages are held instead. */
-static void s_hold_repair (sim_t *sim, bool held)
-{
-    scene_all_work (sim, "hints", !held);
-    for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        sim->nodes[i].holds = held ? s_is_comparison : NULL;
-}
-
-static void s_take_away (sim_t *sim, node_t *node, away_t how)
-{
-    if (how == AWAY_KILLED) {
-        sim_node_fall (sim, node, FAULT_KILL);
-        sim_after (sim, AWAY_US, (action_t){.kind = ACTION_RESTART, .who = (uint32_t) node->index});
-    } else if (how == AWAY_PAUSED)
-        node->paused_until_us = node->resumed_us = sim->now_us + AWAY_US;
-    else
-        for (size_t i = 0; i < sim->plan.nodes_count; i++)
-            sim->links[node->index][i].dead_until_us = sim->links[i][node->index].dead_until_us =
-                sim->now_us + AWAY_US;
-}
-
 /*  Starts the gateways, gives half of the keys a value, and holds repair back. */
 static void s_open (play_t *self, sim_t *sim, uint32_t gateways)
 {
@@ -148,7 +118,7 @@ static void s_open (play_t *self, sim_t *sim, uint32_t gateways)
     for (uint32_t key = 0; key < KEYS_COUNT; key += 2)
         s_check (self, sim->nodes, (played_verb_t) rng_below (&self->rng, VERB_DEL), key);
     scene_pass (sim, NOTICED_S);
-    s_hold_repair (sim, true);
+    scene_hold_repair (sim, true);
 }
 
 /* ---- the owners of one region ---- */
@@ -181,7 +151,8 @@ static void s_play_owners (sim_t *sim)
     for (unsigned i = 0; i < count; i++) {
         node_t *owner = scene_owner (sim, (uint8_t) ((sim->plan.seed + i) % 3));
         away |= 1u << owner->index;
-        s_take_away (sim, owner, (away_t) rng_below (&self.rng, AWAY_CUT_OFF + 1));
+        scene_take_away (sim, owner, (scene_away_t) rng_below (&self.rng, SCENE_CUT_OFF + 1),
+                         AWAY_US);
     }
     scene_pass (sim, NOTICED_S);
     /* A SET without any owner does not replace a counter, so it gets only the absent keys. */
@@ -197,7 +168,7 @@ static void s_play_owners (sim_t *sim)
     s_check_all (&self, NULL);
     s_check_silence (&self, away);
     gateways_stop (sim);
-    s_hold_repair (sim, false);
+    scene_hold_repair (sim, false);
 }
 
 bool return_scenes_owners (scenario_t *plan)
@@ -212,7 +183,7 @@ static void s_check_local (sim_t *sim, const node_t *east, const node_t *west)
 {
     SCENE_AWAIT (sim, 120, !scene_has_hint (east), "the outbox is delivered");
     scene_pass (sim, NOTICED_S);
-    s_hold_repair (sim, true);
+    scene_hold_repair (sim, true);
     faults_cut_region (sim, west, sim->now_us + NOTICED_S * UINT64_C (1000000));
     scene_ask (sim, east, OP_PUT, scene_value ("new"));
     scene_pass (sim, 2 * NOTICED_S);
@@ -221,7 +192,7 @@ static void s_check_local (sim_t *sim, const node_t *east, const node_t *west)
     scene_ask (sim, west, OP_GET, (request_t){0});
     sim_measure (sim, "local", remote_links_grade (sim, sim->now_us - began_us),
                  "a get waits for the link after a cut");
-    s_hold_repair (sim, false);
+    scene_hold_repair (sim, false);
 }
 
 static void s_play_site (sim_t *sim)
@@ -233,7 +204,8 @@ static void s_play_site (sim_t *sim)
     s_open (&self, sim, 2);
     uint64_t back_us = sim->now_us + AWAY_US;
     for (size_t i = 1; i < sim->plan.nodes_count; i += 2)
-        s_take_away (sim, &sim->nodes[i], (away_t) rng_below (&self.rng, AWAY_CUT_OFF));
+        scene_take_away (sim, &sim->nodes[i], (scene_away_t) rng_below (&self.rng, SCENE_CUT_OFF),
+                         AWAY_US);
     scene_pass (sim, NOTICED_S);
     s_write_all (&self, east, true);
     scene_ask (sim, east, OP_PUT, scene_value ("old"));
@@ -244,7 +216,7 @@ static void s_play_site (sim_t *sim)
     gateways_restart (sim, 1); /* So it stays with its own region. */
     s_check_all (&self, west);
     gateways_stop (sim);
-    s_hold_repair (sim, false);
+    scene_hold_repair (sim, false);
     s_check_local (sim, east, west);
 }
 
@@ -271,7 +243,7 @@ static void s_play_delivery (sim_t *sim)
     GIVE (request, &one, r, 1);
     scene_all_work (sim, "hints", false);
     for (uint8_t slot = 0; slot < 3; slot++)
-        s_take_away (sim, scene_owner (sim, slot), AWAY_CUT_OFF);
+        scene_take_away (sim, scene_owner (sim, slot), SCENE_CUT_OFF, AWAY_US);
     scene_pass (sim, NOTICED_S);
     scene_ask (sim, holders[0], OP_PUT, scene_value ("new"));
     sim_pass (sim, sim->now_us + AWAY_US, false);

@@ -16,6 +16,7 @@
 #include "lazy_sessions.h"
 #include "listing_scene.h"
 #include "machine_story.h"
+#include "one_by_one.h"
 #include "read_scenes.h"
 #include "simulator/neighbours.h"
 #include "simulator/redis_burst.h"
@@ -539,6 +540,7 @@ static const story_t s_stories[] = {
     {"return-owners", 0, return_scenes_owners},
     {"return-site", 0, return_scenes_site},
     {"return-delivery", 0, return_scenes_delivery},
+    {"one-by-one", 0, one_by_one_direct},
     {"busy-readers", 0, busy_key_readers},
     {"busy-ranking", 0, busy_key_ranking},
     {"busy-rename", 0, busy_key_rename},
