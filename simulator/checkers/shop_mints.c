@@ -220,13 +220,14 @@ static bool s_keeps_expiry (const shop_key_t *key, const shop_write_t *write, co
 }
 
 /*  Returns true if the key has expired at a time that the home knew, but the writer's stale read
- *  did not. The write then begins a new lifetime of the key. */
+ *  did not. The write then begins a new lifetime of the key. A missed `persist` counts too. */
 static bool s_missed_expiry (bytes_t state, const mint_t *mint, uint64_t wall_ms)
 {
     object_t object;
     object_decode (state, &object);
     const sibling_t *expiry = key_expiry_find (&object);
-    bool missed = expiry != NULL && key_expiry_read (expiry) <= wall_ms &&
+    bool missed = expiry != NULL &&
+                  (key_expiry_read (expiry) <= wall_ms || key_expiry_read (expiry) == SHOP_NEVER) &&
                   context_reach (&mint->context, expiry->dot.actor) < expiry->dot.counter;
     object_clear (&object);
     return missed;
