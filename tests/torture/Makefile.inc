@@ -13,9 +13,11 @@ EXTRA_DIST += \
 	%D%/machine_faults.py \
 	%D%/main.py \
 	%D%/one_clock.py \
+	%D%/one_key.py \
 	%D%/one_order.py \
 	%D%/one_redis.py \
 	%D%/one_round.py \
+	%D%/one_server.py \
 	%D%/outages.py \
 	%D%/overload.py \
 	%D%/plan.py \
@@ -23,6 +25,7 @@ EXTRA_DIST += \
 	%D%/run \
 	%D%/sale.py \
 	%D%/short_lived.py \
+	%D%/turns.py \
 	%D%/users.py \
 	%D%/visitors.py \
 	%D%/wrong_folders.py

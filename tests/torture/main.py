@@ -15,6 +15,7 @@ import traceback
 import callers
 import harness
 import one_round
+import one_server
 import outcomes
 import plan
 from checker import Finding
@@ -33,17 +34,23 @@ class Options:
     jobs: int
     known: set
     keep: bool
+    one_server: bool  # Each round has that story, and not the one of its seed.
+
+    def story_of(self, seed):
+        return (one_server if self.one_server else plan).story_of(seed)
 
 
 def read_options():
     def value(name, default=""):
         return os.environ.get(name) or default
     seconds, seed = int(value("TORTURE_SECONDS", plan.SHORT_SECONDS)), value("TORTURE_SEED", plan.FIRST_SEED)
-    old = value("CARTWHEEL_OLD")
+    old, story = value("CARTWHEEL_OLD"), value("TORTURE_STORY")
+    if story not in ("", one_server.NAME):
+        sys.exit("TORTURE_STORY can only be %s: the seed chooses among the other stories" % one_server.NAME)
     return Options(programs=os.path.abspath(os.environ["TORTURE_PROGRAMS"]), old=old and os.path.abspath(old),
                    seed=random.randrange(10 ** 9) if seed == "random" else int(seed),
                    seconds=seconds, round_seconds=min(seconds, MAX_ROUND_SECONDS),
-                   jobs=int(value("TORTURE_JOBS", plan.SHORT_ROUNDS)), keep=bool(value("KEEP")),
+                   jobs=int(value("TORTURE_JOBS", 1 if story else plan.SHORT_ROUNDS)), keep=bool(value("KEEP")), one_server=bool(story),
                    known=set() if value("TORTURE_STRICT") else outcomes.known_failures("torture"))
 
 
@@ -53,9 +60,10 @@ def listed(counter):
 
 def child(seed, options, pipe):
     harness._follow_parent()
-    os.environ["CARTWHEEL_DISCOVERY"] = "on" if seed % 3 or plan.story_of(seed).production else "off"
+    if not options.one_server:
+        os.environ["CARTWHEEL_DISCOVERY"] = "on" if seed % 3 or plan.story_of(seed).production else "off"
     try:
-        pipe.send(one_round.run(seed, options))
+        pipe.send(one_round.run(seed, options, (one_server if options.one_server else one_round).Round))
     except Exception:
         pipe.send(one_round.Result(seed, findings=[Finding("test-fails", traceback.format_exc())]))
 
@@ -68,17 +76,18 @@ class Run:
 
     def repeat(self, seed):
         words = ["make torture TORTURE_SEED=%d TORTURE_SECONDS=%d TORTURE_JOBS=1" % (seed, self.options.round_seconds)]
-        words += ["CARTWHEEL_OLD=" + self.options.old] if plan.story_of(seed).upgrade else []
+        words += ["CARTWHEEL_OLD=" + self.options.old] if self.options.story_of(seed).upgrade else []
+        words += ["TORTURE_STORY=" + one_server.NAME] if self.options.one_server else []
         words += ["TORTURE_STRICT=1"] if os.environ.get("TORTURE_STRICT") else []
         return " ".join(words + os.environ.get("TORTURE_GIVEN", "").split())
 
     def report(self, result):
         if result.skipped:
             self.skipped += 1
-            return print("SKIP: seed %d, %s: %s" % (result.seed, plan.story_of(result.seed).name, result.skipped))
+            return print("SKIP: seed %d, %s: %s" % (result.seed, self.options.story_of(result.seed).name, result.skipped))
         names = collections.Counter(one.name for one in result.findings)
         new = set(names) - self.options.known
-        print("seed %d, %s: %s after %d s" % (result.seed, plan.story_of(result.seed).name,
+        print("seed %d, %s: %s after %d s" % (result.seed, self.options.story_of(result.seed).name,
                                               "FAILED" if new else "passed", result.seconds))
         if result.counts.get("redis"):
             print("    held to one Redis: " + listed(result.counts["redis"]))
@@ -137,8 +146,10 @@ class Run:
         print("faults that struck:", ", ".join("%s %d/%d" % (name, struck[name], tried[name]) for name in sorted(tried)))
         for title, what in (("claims taken at their word", "claims"), ("writes and deletes", "outcomes"),
                             ("conditional ones", "conditions"), ("acknowledged through", "ways"),
-                            ("held to one Redis", "redis"), ("findings", "findings")):
-            print("%s: %s" % (title, listed(self.counts[what])))
+                            ("held to one Redis", "redis"), ("held to one server", "replies"), ("judged through", "judged"),
+                            ("findings", "findings")):
+            if self.counts[what] or what == "findings":
+                print("%s: %s" % (title, listed(self.counts[what])))
         for name in tried:
             if tried[name] >= TRIES_TO_STRIKE and not struck[name]:
                 print("FAIL: the fault %s has never struck" % name)

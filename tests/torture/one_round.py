@@ -274,10 +274,6 @@ class Round:
                 counts["ways"][one.way.split("/")[0]] += one.outcome == DONE
 
     def keep(self, result):
-        result.evidence = os.path.abspath("torture-%d" % self.seed)
-        shutil.rmtree(result.evidence, ignore_errors=True)
-        os.mkdir(result.evidence)
-        self.rig.keep_logs(result.evidence)
         told, findings = collections.Counter(), []
         for one in result.findings:
             told[one.name] += 1
@@ -286,24 +282,32 @@ class Round:
                 findings += ["    " + line for line in self.history.lines(self.history.of(one.key))]
         commands = [one for key in self.history.command_keys() for one in self.history.of(key)]
         rises = [mark for mark in self.history.marks if mark.what.startswith((MERGE, RESEND, OUTAGE))]
-        for name, lines in (("findings", findings), ("events", self.history.events),
-                            ("commands", self.history.lines(commands + rises)),
-                            ("history", self.history.lines(self.history.all()))):
-            with open(os.path.join(result.evidence, name), "w") as file:
-                file.writelines(line + "\n" for line in lines)
+        keep_evidence(result, self.rig, findings=findings, events=self.history.events,
+                      commands=self.history.lines(commands + rises), history=self.history.lines(self.history.all()))
 
 
-def run(seed, options):
+def keep_evidence(result, rig, **files):
+    """Makes a folder with all logs, and with these lists of lines."""
+    result.evidence = os.path.abspath("torture-%d" % result.seed)
+    shutil.rmtree(result.evidence, ignore_errors=True)
+    os.mkdir(result.evidence)
+    rig.keep_logs(result.evidence)
+    for name, lines in files.items():
+        with open(os.path.join(result.evidence, name), "w") as file:
+            file.writelines(line + "\n" for line in lines)
+
+
+def run(seed, options, kind=Round):
     """For a process of its own that has no thread yet."""
-    why = (machine_faults if plan.has_machine_faults(seed) else network).enter() or disk.enter()
+    why = (machine_faults if kind is Round and plan.has_machine_faults(seed) else network).enter() or disk.enter()
     if why is None and shutil.which("nft") is None:
         why = "there is no `nft` (nftables)"
     if why is not None:
         return Result(seed, skipped=why)
-    if plan.story_of(seed).upgrade and not options.old:
+    if kind is Round and plan.story_of(seed).upgrade and not options.old:
         return Result(seed, skipped="there is no build of the last release")
     with contextlib.ExitStack() as stack:
-        this = Round(stack, seed, options)
+        this = kind(stack, seed, options)
         result = this.judge()
         if options.keep or any(one.name not in options.known for one in result.findings):
             this.keep(result)

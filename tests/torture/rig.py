@@ -38,6 +38,7 @@ STATUS_MS = 2000
 POLL_SECONDS = 0.5
 PORTS = {"client": 7101, "peer": 7102, "gossip": 7103}
 SETTINGS = {**disk.SMALL_CACHE, "repair/interval": 5, "request/timeout": CALL_MS}
+DEFAULTS = {"partitions": None, "settings": {"request/timeout": None}, "durability": None}
 PRELOADED = ("tests/durability/faildisk.so", "tests/bench/clock_shift.so")
 SLOW_READ_US = 500
 
@@ -51,6 +52,7 @@ class Story:
     alone: bool = False  # one node or gateway at a time has a fault
     zones: int = 0  # among which the machines take turns
     shards: int = 1  # of each machine at first
+    defaults: bool = False  # nodes and gateways have default settings
 
     @property
     def sells(self):
@@ -123,8 +125,8 @@ class Rig:
         self.stack = stack
         self.folder = stack.enter_context(tempfile.TemporaryDirectory(prefix="cartwheel-"))
         net = stack.enter_context(contextlib.closing(network.Network(len(story.regions) + 1)))
-        self.cluster = Cluster(len(net.hosts), network=net, start=False, partitions=PARTITIONS, settings=SETTINGS,
-                               durability=rng.choice(("batch", "batch", "periodic")))
+        tuned = {"partitions": PARTITIONS, "settings": SETTINGS, "durability": rng.choice(("batch", "batch", "periodic"))}
+        self.cluster = Cluster(len(net.hosts), network=net, start=False, **(DEFAULTS if story.defaults else tuned))
         stack.callback(self.cluster.close)
         self.nodes, self.hub = self.cluster.nodes, network.Hub()
         self.first, self.members = self.nodes[:-1], self.nodes[:-1]
@@ -134,15 +136,15 @@ class Rig:
         for node, region in zip(self.nodes, (*story.regions, story.regions[0])):
             self.equip(stack, node, region, first if node in self.first else self.cartwheeld)
         program = os.path.join(os.path.dirname(first), "cartwheel")
-        options = [] if story.production else ["--timeout", str(CALL_MS)]
+        options = [] if story.production or story.defaults else ["--timeout", str(CALL_MS)]
         self.gateways = [Gateway(name, options + node_options(self.endpoints(turn)), program, self.folder)
                          for turn, name in enumerate(("redis1", "redis2", "redis3" if story.production else "http"))]
         self.redis = [one for one in self.gateways if one.name != "http"]
-        for gateway in self.redis:
+        for gateway in () if story.defaults else self.redis:
             gateway.words += ["--exact", "*%s*" % EXACT]
-        for gateway in self.gateways[1:]:
+        for gateway in () if story.defaults else self.gateways[1:]:
             gateway.port = stack.enter_context(socket.create_server(gateway.address, backlog=socket.SOMAXCONN))
-        self.group = [] if story.production or story.upgrade else self.new_group(program, options)
+        self.group = [] if story.production or story.upgrade or story.defaults else self.new_group(program, options)
         for gateway in (*self.gateways, *self.group):
             stack.callback(gateway.kill)
 
