@@ -57,6 +57,45 @@ class Resends(Case):
             self.do(op, key, context=read["context"], **write)
             self.assertEqual(self.do("get", key, fields=True)["status"], "ok", key)
 
+    def test_a_resend_at_any_node_undoes_no_later_write(self):
+        self.begin(3)
+        for node in range(3):
+            cart, tags, session = ("%s%d" % (name, node) for name in ("cart", "tags", "session"))
+            self.do("put", session, value=b"anna")
+            tries = [("put", cart, {"value": b"milk"}), ("put", tags, {"field": "sale"}),
+                     ("expire", session, {"ttl": 600})]
+            for op, key, write in tries:
+                write["put_id"] = os.urandom(16)
+                self.do(op, key, w=3, **write)
+            self.do("put", cart, value=b"eggs", context=self.do("get", cart)["context"], w=3)
+            self.do("delete", tags, field="sale", context=self.do("get", tags, field="sale")["context"])
+            self.do("persist", session)
+            for op, key, write in tries:
+                self.do(op, key, node=node, again=True, **write)
+            self.assertEqual(self.do("get", cart, r=3)["values"], [b"eggs"])
+            self.assertEqual(self.do("get", tags, field="sale", r=3)["status"], "not_found")
+            self.assertNotIn("ends", self.do("ttl", session, r=3))
+            refusal = ask(self.nodes[node], 30, op="put", key=cart, **tries[0][2])
+            self.assertEqual(refusal.get("reason"), "put_id_used")
+            self.do("put", cart, field="other", again=True, **tries[0][2])
+            self.assertEqual(self.do("get", cart, field="other")["values"], [b"milk"], "the field is part of the name")
+
+    def test_a_resent_replace_removes_what_its_first_try_has_missed_and_nothing_later(self):
+        self.begin(3)
+        write = {"changes": [{"op": "delete"}, {"op": "put", "value": b"new"}], "put_id": os.urandom(16), "w": 3}
+        empty = self.do("get", "order", fields=True)["context"]
+        self.do("put", "order", field="old", value=b"v", w=3)
+        self.do("write", "order", context=empty, **write)  # It is stored like a try whose lease has ended.
+        self.do("put", "order", field="later", value=b"v", w=3)
+        for node in range(3):
+            reply = self.do("write", "order", node=node, replace=True, again=True, **write)
+            self.assertTrue(reply.get("replaced"))
+            read = self.do("get", "order", fields=True, r=3)
+            self.assertEqual((read["values"], [field["name"] for field in read["fields"]]), ([b"new"], [b"later"]))
+        self.do("put", "order", value=b"paid", context=read["context"], w=3)
+        self.assertTrue(self.do("write", "order", replace=True, again=True, **write).get("replaced"))
+        self.assertEqual(self.do("get", "order", r=3)["values"], [b"paid"])
+
     def test_a_delete_holds_against_a_resend_that_waits_in_a_hint(self):
         self.begin(2, n=1, r=1, w=1)
         fallback, owner = self.nodes[0], self.nodes[1]

@@ -155,7 +155,8 @@ Test (repeats, a_late_try_renews_no_key_that_its_resend_has_found_missing)
         uint64_t first = rig.request;
         if (resent) {
             s_renew (&rig, true);
-            rig_absent (&rig, 1);
+            for (uint64_t owner = 1; owner <= 3; owner++) /* A resend asks them all. */
+                rig_absent (&rig, owner);
             cr_assert (rig_answered (&rig));
         }
         rig.request = first;

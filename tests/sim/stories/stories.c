@@ -529,6 +529,7 @@ static const story_t s_stories[] = {
     {"read-kept", 0, read_scenes_kept},
     {"read-floor", 0, read_scenes_floor},
     {"twin-latest", 0, twin_scenes_latest},
+    {"twin-once", 0, twin_scenes_once},
     {"count-tie", 0, count_scenes_tie},
     {"count-homes", 0, count_scenes_homes},
     {"read-hinted", 0, read_scenes_hinted},

@@ -121,3 +121,70 @@ bool twin_scenes_latest (scenario_t *plan)
     plan->settings.policy = POLICY_LAST_WRITE_WINS;
     return true;
 }
+
+/*  Sends a first try, and lets another client change it. Returns the node for the resend. */
+static const node_t *s_overtake (sim_t *sim, op_t op, request_t first, void (*change) (sim_t *sim))
+{
+    uint64_t trouble = sim->plan.seed / 3 % 4;
+    node_t *home = scene_owner (sim, 0), *last = scene_owner (sim, 2);
+    scene_ask (sim, home, op, scene_named (first));
+    scene_pass (sim, 1);
+    change (sim);
+    scene_pass (sim, 1);
+    if (trouble == 1) { /* Only the owner that a quorum leaves out remembers the first try. */
+        scene_restart (sim, home);
+        scene_restart (sim, scene_owner (sim, 1));
+        return home;
+    }
+    if (trouble == 2) { /* The others know the first try only from its state. */
+        scene_cut (sim, home, true);
+        scene_pass (sim, DOWN_S);
+    }
+    return trouble == 3 ? scene_fallback (sim, 0) : last;
+}
+
+static void s_replace_value (sim_t *sim)
+{
+    const node_t *owner = scene_owner (sim, 1);
+    scene_ask (sim, owner, OP_PUT, scene_value_after ("new", scene_get (sim, owner)));
+}
+
+static void s_remove_member (sim_t *sim)
+{
+    s_delete_field (sim, scene_owner (sim, 1), "member");
+}
+
+static void s_persist (sim_t *sim)
+{
+    scene_ask (sim, scene_owner (sim, 1), OP_PERSIST, (request_t){0});
+}
+
+static void s_play_once (sim_t *sim)
+{
+    static const struct {
+        op_t op;
+        void (*change) (sim_t *sim);
+    } kinds[] = {{OP_PUT, s_replace_value}, {OP_PUT, s_remove_member}, {OP_EXPIRE, s_persist}};
+    uint64_t kind = sim->plan.seed % 3;
+    request_t first = kind == 0   ? scene_value ("old")
+                      : kind == 1 ? scene_field ("member")
+                                  : scene_expiring ((request_t){0}, 600);
+    if (kind == 2)
+        scene_ask (sim, scene_owner (sim, 0), OP_PUT, scene_value ("kept"));
+    const node_t *node = s_overtake (sim, kinds[kind].op, first, kinds[kind].change);
+    scene_ask (sim, node, kinds[kind].op, scene_again (first));
+    scene_cut (sim, scene_owner (sim, 0), false);
+    scene_pass (sim, kind == 2 ? 620 : DOWN_S);
+    if (kind == 0 && scene_shows (scene_get (sim, node), "old"))
+        sim_fail (sim, "false-siblings-by-twin", "a resend has brought a replaced value back");
+    if (kind == 1 && scene_has_field (sim, node, "member"))
+        sim_fail (sim, "resurrection-by-twin", "a resend has brought a removed member back");
+    if (kind == 2 && !scene_shows (scene_get (sim, node), "kept"))
+        sim_fail (sim, "renewed", "a resent expiry time has undone a persist");
+}
+
+bool twin_scenes_once (scenario_t *plan)
+{
+    scene_plan (plan, 4, 3, s_play_once);
+    return true;
+}

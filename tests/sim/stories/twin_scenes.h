@@ -23,4 +23,9 @@ bool twin_scenes_late_try (scenario_t *plan);
  *  of the two values must stay (`lost-write`). */
 bool twin_scenes_latest (scenario_t *plan);
 
+/*  A put, a member of a set or an expiry time is changed by another client, and then resent. By the
+ *  seed, all owners have the first try or only one, and an owner may have restarted or be down. The
+ *  resend must change nothing (`false-siblings-by-twin`, `resurrection-by-twin`, `renewed`). */
+bool twin_scenes_once (scenario_t *plan);
+
 #endif
