@@ -271,6 +271,7 @@ Test (witnesses, a_resend_whose_value_was_deleted_sets_no_expiry_time)
     uint64_t now_ms = rig.drive.wall_ms;
     s_change (&rig, FIRST, (changes_t){.edits = {set, 2}, .ends = UINT64_MAX}, false, now_ms);
     s_change (&rig, OTHER, (changes_t){.edits = {other, 2}, .ends = now_ms + 9000}, true, now_ms);
+    recent_writes_clear (&((replica_t *) rig.drive.core)->recent_writes); /* as by a restart */
     s_change (&rig, FIRST, (changes_t){.edits = {set, 2}, .ends = UINT64_MAX}, false, 1);
     cr_assert_eq (s_expiry_ms (&rig), now_ms + 9000);
     rig_close (&rig);

@@ -425,7 +425,10 @@ static void s_play_renewal (sim_t *sim)
     GIVE (request, &get, field, bytes_text ("old"));
     GIVE (request, &get, r, 3);
     scene_all_work (sim, "anti_entropy", false);
-    scene_ask (sim, first, OP_PUT, scene_field ("old"));
+    const get_reply_t *written = scene_ask (sim, first, OP_PUT, scene_field ("old"));
+    request_t put = scene_field ("new");
+    if (sim->plan.seed % 2 == 1) /* With a context, it reads no other owner. */
+        GIVE (request, &put, context, bytes_lend (written->context));
     scene_ask (sim, first, OP_EXPIRE, scene_expiring ((request_t){0}, DOWN_S));
     scene_pass (sim, 1);
     late->port_closed = true;
@@ -438,7 +441,7 @@ static void s_play_renewal (sim_t *sim)
     scene_reach (sim, key_expiry_is_over (&state, clocks_now_ms (sim, late)),
                  "an owner takes the renewed key for expired");
     object_clear (&state);
-    scene_ask (sim, late, OP_PUT, scene_field ("new"));
+    scene_ask (sim, late, OP_PUT, put);
     scene_all_work (sim, "anti_entropy", true);
     if (!scene_shows (scene_ask (sim, first, OP_GET, get), "old"))
         sim_fail (sim, "lost-after-renewal", "a write has destroyed a field that was renewed");
@@ -492,6 +495,9 @@ static void s_play_reused_id (sim_t *sim)
 {
     const node_t *node = scene_owner (sim, 0);
     s_delete (sim, scene_ask (sim, node, OP_PUT, scene_named (scene_value ("old"))));
+    /* Owners that restart forget the write, so only its witness is left. */
+    for (uint8_t slot = 0; slot < sim->plan.settings.n && sim->plan.seed % 2 == 1; slot++)
+        scene_restart (sim, scene_owner (sim, slot));
     const scene_call_t *put = scene_send (sim, node, OP_PUT, scene_named (scene_value ("new")));
     status_t status = scene_wait (sim, put)->status;
     scene_reach (sim, status == STATUS_OK || status == STATUS_BAD_REQUEST, "a home judges the id");
