@@ -24,7 +24,8 @@ void put_answer_late (coordinator_t *self, operation_t *operation, size_t acks, 
  *  mint is awaited or in doubt (home.h). */
 void put_answer_unminted (coordinator_t *self, operation_t *operation, status_t status,
                           effects_t *effects);
-/*  Sends `unavailable`, because too few owners have answered the lookup (lookup.h). */
+/*  Sends `unavailable`, because too few owners have answered the lookup (lookup.h). If the
+ *  write does not require that, it sends `overloaded`. */
 void put_answer_unread (coordinator_t *self, operation_t *operation, effects_t *effects);
 /*  Sends `not_found` if r owners confirm that the key is absent or has expired. Otherwise it is
  *  like put_answer_unread. */

@@ -85,7 +85,7 @@ class Resends(Case):
         write = {"changes": [{"op": "delete"}, {"op": "put", "value": b"new"}], "put_id": os.urandom(16), "w": 3}
         empty = self.do("get", "order", fields=True)["context"]
         self.do("put", "order", field="old", value=b"v", w=3)
-        self.do("write", "order", context=empty, **write)  # It is stored like a try whose lease has ended.
+        self.do("write", "order", context=empty, again=True, **write)  # It is stored like a try whose lease has ended.
         self.do("put", "order", field="later", value=b"v", w=3)
         for node in range(3):
             reply = self.do("write", "order", node=node, replace=True, again=True, **write)

@@ -9,8 +9,8 @@
 #include "minting.h"
 
 /*  If the mint's lease allows it, points minting->mint to `copy`, which has the home's context. If
- *  another try is stored, removes only what is older than that try. In both cases it sets
- *  `replaced` in the reply. Returns STATUS_OK, or a refusal such as STATUS_CHANGED. */
+ *  another try is stored, removes at most what is older than that try. It sets `replaced` in the
+ *  reply if nothing older is left. Returns STATUS_OK, or a refusal such as STATUS_CHANGED. */
 status_t own_context_take (replica_t *self, minting_t *minting, mint_t *copy, mint_reply_t *reply);
 /*  Frees the copy. Call it only if own_context_take has pointed minting->mint to it. */
 void own_context_clear (mint_t *copy);

@@ -113,6 +113,19 @@ Test (lookup, a_strict_blind_write_goes_on_without_r_answers)
     rig_close (&rig);
 }
 
+Test (lookup, silent_owners_leave_half_of_a_short_time_out)
+{
+    rig_t rig;
+    s_open (&rig);
+    request_t request = rig_put ("milk");
+    GIVE (request, &request, timeout, 60);
+    rig_send (&rig, &request);
+    rig_absent (&rig, 1);
+    cr_assert_eq (put_until (&rig, MESSAGE_mint), 30 * MS);
+    put_mint (&rig, 1);
+    rig_close (&rig);
+}
+
 Test (lookup, equal_hashes_spare_a_blind_write_the_state)
 {
     rig_t rig;

@@ -37,7 +37,7 @@ class Shortcuts(Case):
                                  ("write", {**SET, "changes": [change("add")]}, "replace")):
             reply = self.client.op(op, key=b"refused", **fields)
             self.assertEqual((reply["status"], reply["message"].split(":")[0]), ("bad_request", name))
-        self.assertEqual(self.client.op("write", key=b"refused", w=1, **SET)["status"], "changed")
+        self.assertTrue(self.ask("write", self.new_key(), w=1, **SET)["replaced"], "its read does not depend on w")
         late = {"timeout": 20000, "until": self.client.op("ping")["clock"] + 19000}
         self.assertEqual(self.client.op("write", key=b"refused", **late, **SET)["status"], "changed")
         self.assertEqual(self.shown(b"refused", r=3), ({}, {}))
@@ -45,7 +45,7 @@ class Shortcuts(Case):
     def test_a_resend_outlasts_the_lease_of_the_first_try(self):
         before = self.client.op("ping")["clock"]
         reply = self.ask("write", self.new_key(), again=True, put_id=os.urandom(16), **SET)
-        self.assertNotIn("replaced", reply)
+        self.assertTrue(reply["replaced"])
         self.assertGreaterEqual(reply["clock"], before + 200)
 
     def test_a_read_shows_whether_a_resend_has_missed_anything(self):
@@ -65,7 +65,7 @@ class Shortcuts(Case):
             return "replace" in ask.requests[0]
 
         wait_for(is_blind, "a SET without a read")
-        self.assertEqual([request["op"] for request in ask.requests], ["write", "get"])
+        self.assertEqual([request["op"] for request in ask.requests], ["write"])
 
     def test_a_set_removes_what_its_home_has_missed(self):
         cluster = self.new_cluster(3, durability="none")
