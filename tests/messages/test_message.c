@@ -190,7 +190,7 @@ Test (message, damaged_heads_are_refused)
     } cases[] = {
         {"[2 0 8 5 6 9 0 1 " READ "]", NULL},
         {"[2 0 8 18446744073709551615 6 9 0 1 "
-         "[7 2 false b'key' [] false false false 0 false 0 0 'newer']]",
+         "[7 2 false b'key' [] false false false 0 false 0 0 b'' 'newer']]",
          NULL},
         {"[h'cc02' h'cd0000' 8 5 h'cf0000000000000006' 9 h'ce00000000' 1 " READ "]", NULL},
         {"[2 0 8 5 6 9 0 1]", shape},

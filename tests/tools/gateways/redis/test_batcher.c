@@ -269,8 +269,8 @@ Test (batcher, a_repeat_remembers_that_its_write_may_be_stored)
                                           "-> get k | <- no_node | a< -TRYAGAIN ..."},
         {"nor in a read of the same batch",
          "--sessions php=k* | c> GET k | -> get k sloppy | a> SET k 1 | b> SET k 2 | d> GET k | "
-         "<- none | -> get k sloppy | c< $-1 | <- none | -> write k ... | a leaves | +3000 | "
-         "<- slow unknown | -> get k sloppy | <- no_node | b< -ERR the outcome is unknown... | "
+         "<- none | -> get k sloppy | c< $-1 | <- none | -> write k ... | b leaves | +3000 | "
+         "<- slow unknown | -> get k sloppy | <- no_node | a< -ERR the outcome is unknown... | "
          "d< -TRYAGAIN ..."},
     };
     BATCHER_RIG_RUN (cases);

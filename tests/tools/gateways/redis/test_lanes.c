@@ -360,10 +360,13 @@ Test (lanes, a_session_does_not_wait_without_its_client)
          SESSIONS "c> GET k | -> get k sloppy | a> SET k 1 | b> GET k\nSET k 2 | <- none | "
                   "-> get k sloppy | c< $-1 | <- none | -> write k ... | a leaves | +3000 | "
                   "<- slow unknown | b< -TRYAGAIN ...-ERR the outcome is unknown..."},
-        {"a SET that shares its write runs again", SESSIONS
+        {"a SET that the other one has replaced in their write runs again", SESSIONS
          "c> GET k | -> get k sloppy | a> SET k 1 | b> SET k 2 | <- none | -> write k ... | "
-         "c< $-1 | a leaves | +3000 | <- slow unknown | -> get k sloppy | <- none | "
-         "-> write k ... | <- ok | b< +OK"},
+         "c< $-1 | b leaves | +3000 | <- slow unknown | -> get k sloppy | <- none | "
+         "-> write k ... | <- ok | a< +OK"},
+        {"a SET whose value may be stored is resent, so that it acts once", SESSIONS
+         "c> GET k | -> get k sloppy | a> SET k 1 | b> SET k 2 | <- none | -> write k ... | "
+         "c< $-1 | a leaves | +3000 | <- slow unknown | -> resend 3000 | <- ok | b< +OK"},
     };
     BATCHER_RIG_RUN (cases);
 }
