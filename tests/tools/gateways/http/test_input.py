@@ -188,9 +188,9 @@ class Resends(GatewayCase):
             self.expect(204, "PUT", path, "second", If_Match="*", X_Idempotency_Key="order 18")
             self.resend(412, "PUT", path, "first", If_None_Match="*")
             self.assertEqual(self.values(b"plain", **more), [b"second"])
-            for _ in range(3):  # a late resend is a new write
+            for _ in range(3):  # The owners remember the first try.
                 self.expect(204, "PUT", path, "first", Idempotency_Key="order 17")
-                self.assertEqual(self.values(b"plain", **more), [b"first"])
+                self.assertEqual(self.values(b"plain", **more), [b"second"])
                 self.expect(204, "PUT", path, "second")
             for code in (204, 404):
                 self.expect(code, "DELETE", path, Idempotency_Key="order 19")
@@ -224,7 +224,7 @@ class Resends(GatewayCase):
         self.expect(204, "PUT", "/keys/tagged", "second")
         self.resend(204, "DELETE", "/keys/tagged", If_Match=tag)
         self.resend(204, "PUT", "/keys/tagged", "first", If_Match=tag)
-        self.assertEqual(self.values(b"tagged"), [b"first", b"second"])
+        self.assertEqual(self.values(b"tagged"), [b"second"])
 
     def test_the_same_text_for_another_write(self):
         self.resend(201, "PUT", "/keys/reused", "first")
