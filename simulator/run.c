@@ -32,6 +32,7 @@
 #include "simulator/checkers/slot_acks.h"
 #include "stub_roles.h"
 #include "simulator/checkers/ownership.h"
+#include "simulator/checkers/remembered_writes.h"
 #include "region_operator.h"
 #include "scarcity.h"
 #include "scene.h"
@@ -178,6 +179,7 @@ sim_t *sim_new_planned (const scenario_t *plan, bool verbose)
     rng_seed (&self->rng_clients, seed ^ 0x636c69656e7473);
     self->observers = &s_observers;
     self->exemptions = memory_new (1, sizeof *self->exemptions);
+    self->remembered = remembered_writes_new ();
     self->fault_at_ack = FAULT_COUNT;
     self->now_us = START_US;
     self->wall_ms = WALL_MS;
@@ -230,6 +232,7 @@ void sim_destroy (sim_t **self_p)
     bytes_clear (&self->answer);
     bytes_clear (&self->damaged_record.key);
     free (self->exemptions);
+    free (self->remembered);
     free (self->tokens);
     free (self->clients);
     free (self);

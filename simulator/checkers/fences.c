@@ -1,6 +1,8 @@
 /*  fences.c - see fences.h. */
 #include "fences.h"
 
+#include <string.h>
+
 #include "core/hash.h"
 #include "actors/replica/replica_state.h"
 #include "core/ring.h"
@@ -64,7 +66,7 @@ static bool s_is_anothers (const sim_t *sim, const node_t *self, const message_t
 }
 
 /*  Returns true if the message reads a record that is damaged on this disk. A read of a digest is
- *  exempt: it touches only the header, and counts only beside a whole state with that hash. */
+ *  exempt: it may touch only the header, and its answer brings no data to anybody. */
 static bool s_is_damaged (const sim_t *sim, const node_t *self, const message_t *message)
 {
     const replica_t *replica = self->actors[ROLE_REPLICA].core;
@@ -111,11 +113,12 @@ static bool s_is_damaged_state (bytes_t state)
 }
 
 /*  1 if `reply` refuses the message, 0 if it accepts it, -1 if it is no reply to it. */
-static int s_refuses (const message_t *message, const message_t *reply)
+static int s_refuses (const message_t *message, const message_t *reply, bool is_damaged)
 {
     if (message->type == MESSAGE_read && reply->type == MESSAGE_read_reply &&
         reply->read_reply.request == message->read.request)
         return reply->read_reply.result == RESULT_REFUSED ||
+               (reply->read_reply.digest != 0 && is_damaged) || /* see s_is_damaged */
                s_is_damaged_state (reply->read_reply.state);
     if (message->type == MESSAGE_replicate && reply->type == MESSAGE_replicate_reply &&
         reply->replicate_reply.request == message->replicate.request)
@@ -129,16 +132,16 @@ static int s_refuses (const message_t *message, const message_t *reply)
 void fences_after (sim_t *sim, const node_t *self, const char *checker, const message_t *message,
                    const effects_t *effects)
 {
-    bool refused = false;
+    bool refused = false, is_damaged = strcmp (checker, "damage") == 0;
     for (size_t i = 0; i < effects->count; i++)
         if (effects->items[i].kind == EFFECT_SEND && effects->items[i].message)
-            refused = refused || s_refuses (message, effects->items[i].message) == 1;
+            refused = refused || s_refuses (message, effects->items[i].message, is_damaged) == 1;
     /* A refusal that carries rows waits until they are on disk. */
     const replica_t *replica = self->actors[ROLE_REPLICA].core;
     for (size_t i = 0; replica && i < replica->flushes.count; i++)
-        refused =
-            refused ||
-            s_refuses (message, replica->flushes.items[replica->flushes.first + i].message) == 1;
+        refused = refused ||
+                  s_refuses (message, replica->flushes.items[replica->flushes.first + i].message,
+                             is_damaged) == 1;
     /* An unconfirmed replica ignores other nodes, which is as good as a refusal. */
     bool ignored = message->from.node != 0 && replica && replica->ring &&
                    ring_unconfirmed (replica->ring) && effects->count == 0;

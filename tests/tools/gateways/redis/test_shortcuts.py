@@ -67,6 +67,30 @@ class Shortcuts(Case):
         wait_for(is_blind, "a SET without a read")
         self.assertEqual([request["op"] for request in ask.requests], ["write"])
 
+    def test_a_late_set_removes_older_data_and_undoes_no_later_command(self):
+        ask, other = TappedGateway(self, self.cluster[0], *LOOSE), RedisGateway(self, [self.cluster[1]]).connect()
+
+        def is_blind(key, later):
+            def overtake(request):
+                if request["op"] == "get" and ask.added:
+                    ask.added = {}
+                    other(*later)
+
+            other("HSET", key, "old", 1)
+            # The first write stands for a resend whose lease has ended, so it replaces nothing.
+            ask.added = {"write": {"again": True, "timeout": 20000, "until": self.client.op("ping")["clock"] + 19000}}
+            ask.answers = overtake
+            self.assertEqual(ask("SET %s new" % key), b"OK")
+            return "replace" in ask.requests[0]
+
+        for name, words, value, expires in (("EXPIRE", [900], b"new", True), ("SET", ["paid"], b"paid", False)):
+            key = "late-" + name
+            wait_for(lambda: other("DEL", key) >= 0 and is_blind(key, [name, key, *words]), "a SET without a read")
+            self.assertEqual([request["op"] for request in ask.requests], ["write", "get", "write"])
+            self.assertEqual(ask.requests[0]["put_id"], ask.requests[2]["put_id"])
+            self.assertEqual((other("GET", key), other("TTL", key) > 0), (value, expires))
+            self.assertEqual(self.ask("get", key, fields=True, r=3)["fields"], [])
+
     def test_a_set_removes_what_its_home_has_missed(self):
         cluster = self.new_cluster(3, durability="none")
         cluster.start()
