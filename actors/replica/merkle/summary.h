@@ -49,7 +49,8 @@ int summary_tend (summary_t *self, uint64_t disk_free);
 int summary_split (summary_t *self, uint64_t disk_free);
 /*  Whether the first rewrite waits for summary_tend. Later ones advance only with writes. */
 bool summary_due (const summary_t *self);
-/*  Call it in the batch that changes the identity or a member. STORE_OK or STORE_FAILED. */
+/*  Call it in each batch that changes another row of STORE_MEMBERS, or the next start discards the
+ *  summary. STORE_OK or STORE_FAILED. */
 int summary_follow_members (summary_t *self);
 
 /*  Compares the summary of a store with its records, and changes nothing. `wrong` gets the number

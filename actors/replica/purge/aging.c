@@ -113,7 +113,8 @@ int aging_save_watermarks (replica_t *self)
         return STORE_OK;
     aging->watermarks_saved_us = self->now_us;
     self->rows_open = true;
-    return metadata_store_save_watermarks (self->store, self->ring);
+    int rc = metadata_store_save_watermarks (self->store, self->ring);
+    return rc == STORE_OK ? summary_follow_members (&self->summary) : rc;
 }
 
 bool aging_is_old (const replica_t *self, const stored_t *header, uint64_t wall_ms)

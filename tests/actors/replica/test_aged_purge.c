@@ -410,6 +410,10 @@ Test (aged_purge, no_write_gets_a_ballot_below_a_purged_promise)
     cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_purge_reply), 0, "only on disk");
     rig_synced (&rig, store_sequence (rig.store));
     cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_purge_reply), 1);
+    summary_t *summary = &s_replica (&rig)->summary;
+    uint64_t followed = summary->members_hash;
+    cr_assert_eq (summary_follow_members (summary), STORE_OK);
+    cr_assert_eq (summary->members_hash, followed, "a start would count all keys again");
 
     drive_close (&rig.drive);
     rig_restart (&rig, 2);
