@@ -519,6 +519,34 @@ def restore_everything():
     assert field("pvc/data-cartwheel-0", ".spec.volumeName") != volume
 
 
+def lost_zone():
+    """Four pods in three zones. The two of one zone own no partition together, and lose their volumes at once."""
+    name = "zoned-cartwheel"
+    for number, zone in enumerate("abca", 1):
+        run("kubectl label node h%d topology.kubernetes.io/zone=%s" % (number, zone))
+    try:
+        run('helm install zoned "$chart" --wait --timeout 10m --set "image=$image,nodes=4,zones=true"')
+        healthy(4, name)
+        hosts = {pod: field("pod/" + pod, ".spec.nodeName") for pod in ("%s-%d" % (name, number) for number in range(4))}
+        lost = [pod for pod, host in hosts.items() if host in ("h1", "h4")]
+        survivor = next(pod for pod in hosts if pod not in lost)
+        run("kubectl exec %s -- cartwheel --w 3 put cart milk; kubectl cordon h1 h4" % survivor)
+        for pod in lost:
+            run(section("A lost volume"), pod=pod)
+        run("kubectl uncordon h1 h4")
+        for pod in lost:
+            until("kubectl exec %s -- cartwheel status | grep 'an empty data folder waits on %s'" % (survivor, pod))
+        refusal = attempt("kubectl exec %s -- cartwheel remove %s" % (survivor, lost[0]))
+        assert refusal.returncode != 0 and lost[1] in refusal.stderr, refusal
+        run(section("Two lost volumes"), survivor=survivor, pod=lost[0])
+        healthy(4, name)
+        assert run("kubectl exec %s -- cartwheel --r 3 get cart" % lost[1]) == "milk"
+    finally:
+        keep_logs()
+        run("""helm uninstall zoned --cascade foreground --wait
+               kubectl uncordon h1 h4; kubectl label node h{1..4} topology.kubernetes.io/zone-""")
+
+
 def second_release():
     """A trial with shards, on one host."""
     with spare_host():
@@ -566,7 +594,7 @@ def open_manifest():
 
 # After restore_everything the backup has two histories, so the other steps that read it come first.
 STEPS = (stuck_rollout, tls, atomic, dead_host, grow, drain, other_namespace, scale, all_pods, two_volumes, password, restore_keys, reinstall,
-         broken_backup, shipped_backup, restore_everything, upgrade, cluster_secret, second_release)
+         broken_backup, shipped_backup, restore_everything, upgrade, cluster_secret, lost_zone, second_release)
 OWN_CLUSTER = manifest, open_manifest, last_chart
 
 
