@@ -49,6 +49,7 @@ void overwrite_describe (const coordinator_t *self, const operation_t *operation
                             : ring_stamp (self->ring, node, now_us, &age_ms).clock_ms;
     mint->lease_ms = left_ms > 0 ? clock_ms + age_ms + (uint64_t) left_ms : 1;
     mint->insists = operation->write.repeats.may_have_twin;
+    mint->completes = operation->write.overwrite.completes;
 }
 
 void overwrite_note (operation_t *operation, const attempt_state_t *home, bool replaced)

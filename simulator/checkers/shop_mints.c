@@ -61,8 +61,9 @@ static size_t s_unseen (const sim_t *sim, const node_t *node, const mint_t *mint
     return count;
 }
 
-/*  Returns true if the mint's coordinator still waits for it, and has read r owners for it. */
-static bool s_has_read_quorum (const sim_t *sim, const mint_t *mint)
+/*  Returns true if the mint's lookup has ended without r owners. That is not known once its
+ *  coordinator has stopped waiting for it. */
+static bool s_may_lack_read_quorum (const sim_t *sim, const mint_t *mint)
 {
     size_t place = mint->request & ((1u << LIMIT_PLACE_BITS) - 1);
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
@@ -70,9 +71,9 @@ static bool s_has_read_quorum (const sim_t *sim, const mint_t *mint)
         const operation_t *operation = its && place < its->capacity ? its->table[place] : NULL;
         if (operation != NULL && operation->id == mint->request &&
             bytes_equal (operation->key, mint->key))
-            return lookup_is_quorum (operation);
+            return operation->write.lookup.done_ms > 0 && !lookup_is_quorum (operation);
     }
-    return false;
+    return true;
 }
 
 shop_home_t shop_mints_before (const sim_t *sim, const node_t *node, const mint_t *mint)
@@ -303,14 +304,14 @@ void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_
         shop_history_lapse (sim, key, wall_ms, sure ? write->sent_us : 0);
     shop_mint_t how = {.wall_ms = wall_ms,
                        .weak = mint->hint || !(write->strict || shop_history_knows_quorums (sim)),
-                       .uninformed = looked && !before.complete && !s_has_read_quorum (sim, mint)};
+                       .uninformed = !before.complete && s_may_lack_read_quorum (sim, mint)};
     write->inherits_expiry |=
         write->basis.context.size == 0 && !before.complete && (how.weak || how.uninformed);
     key->server.left |= s_times_disagree (sim, node, mint, write, wall_ms);
     one_server_write (sim, key, write, &how);
     trace_say (&sim->trace, sim->now_us, "node%zu mints write %u of key-%u at %llu%s%s%s",
                node->index + 1, write->id[1], write->id[0], (unsigned long long) wall_ms,
-               looked ? ", after a lookup" : "", before.complete ? "" : ", and had missed some",
+               looked ? ", as of its lookup" : "", before.complete ? "" : ", and had missed some",
                key->server.left ? "" : ", as one server");
     if (write->op == OP_EXPIRE || write->op == OP_PERSIST)
         write->outdates = write->mints == 0 ? s_outdated (sim, write->id[0], mint) : 0;

@@ -87,8 +87,9 @@ class Resends(Case):
         self.do("put", "order", field="old", value=b"v", w=3)
         self.do("write", "order", context=empty, again=True, **write)  # It is stored like a try whose lease has ended.
         self.do("put", "order", field="later", value=b"v", w=3)
+        self.assertNotIn("replaced", self.do("write", "order", replace=True, again=True, **write))
         for node in range(3):
-            reply = self.do("write", "order", node=node, replace=True, again=True, **write)
+            reply = self.do("write", "order", node=node, replace=True, again=True, completes=True, **write)
             self.assertTrue(reply.get("replaced"))
             read = self.do("get", "order", fields=True, r=3)
             self.assertEqual((read["values"], [field["name"] for field in read["fields"]]), ([b"new"], [b"later"]))

@@ -109,7 +109,7 @@ Test (lookup, a_strict_blind_write_goes_on_without_r_answers)
     s_begin_blind (&rig);
     rig_absent (&rig, 1);
     put_until (&rig, MESSAGE_mint);
-    put_mint (&rig, 1);
+    cr_assert_eq (put_mint (&rig, 1)->looked_ms, 0, "its home dates it, however late that is");
     rig_close (&rig);
 }
 

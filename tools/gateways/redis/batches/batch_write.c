@@ -74,6 +74,7 @@ static void s_complete (batch_t *self)
     GIVE (request, write, context, (bytes_t){0});
     GIVE (request, write, put_id, bytes_view (self->put_id, sizeof self->put_id));
     GIVE (request, write, replace, true);
+    GIVE (request, write, completes, true);
     GIVE (request, write, again, true);
     batch_request_send (self, CW_WRITE, s_on_write_reply);
 }
