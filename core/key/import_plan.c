@@ -36,6 +36,7 @@ typedef struct {
     state_draft_t next;                     /* begins as the merge of the two */
     uint64_t present_ms, filed_ms, next_ms; /* the end of the key in each */
     import_plan_t *plan;
+    value_list_t sums; /* owned; `next` borrows them */
 } planner_t;
 
 /*  One field of the key, in each of these states. */
@@ -370,6 +371,69 @@ static void s_plan_count (planner_t *self, sides_t *field)
 
 /* ---- the key ---- */
 
+/*  Returns true if the cluster has every increment that counts in the file's field. */
+static bool s_has_count (const sides_t *field)
+{
+    bool has = true;
+    for (size_t i = 0; i < field->filed.siblings.count && has; i++) {
+        const sibling_t *share = &field->filed.siblings.items[i];
+        if (sibling_is (share, KIND_FOLD))
+            has = import_fold_find (&field->present, share) != NULL;
+        else if (sibling_is (share, KIND_SHARE)) {
+            counter_spans_t present = s_spans (field, &field->present, share);
+            counter_spans_t filed = s_spans (field, &field->filed, share);
+            has = counter_spans_cover (&present, &filed);
+            free (present.items);
+            free (filed.items);
+        }
+    }
+    return has;
+}
+
+/*  Returns true if readers of the file see a sum (view.h), and another value has replaced both its
+ *  parts. The counter must not return then, because it would join that value too. */
+static bool s_sum_is_replaced (const planner_t *self, const sides_t *field)
+{
+    bool joins = false, has_number = false, has_other = false;
+    for (size_t i = 0; i < field->filed.siblings.count; i++) {
+        const sibling_t *version = &field->filed.siblings.items[i];
+        joins |= counter_share_joins (version);
+        if (!sibling_is (version, KIND_VALUE) || !number_is_valid (version->value))
+            continue;
+        if (object_at (&field->merged, version->dot) != NULL)
+            return false;
+        has_number = true;
+    }
+    for (size_t i = 0; i < field->present.siblings.count; i++)
+        has_other |= sibling_is (&field->present.siblings.items[i], KIND_VALUE);
+    return joins && has_number && has_other && self->versioned && !s_has_count (field);
+}
+
+/*  Returns the file's field with its values alone, and the count added to each number. The caller
+ *  frees the list of siblings. */
+static object_t s_add_up (planner_t *self, const sides_t *field)
+{
+    const sibling_list_t *all = &field->filed.siblings;
+    object_t summed = {.siblings.items = memory_new (all->count, sizeof (sibling_t))};
+    int64_t count;
+    counter_share_sum (&field->filed, field->name, &count);
+    for (size_t i = 0; i < all->count; i++) {
+        if (!sibling_is (&all->items[i], KIND_VALUE))
+            continue;
+        uint8_t room[NUMBER_TEXT_BYTES];
+        sibling_t value = object_lend (&all->items[i]);
+        if (number_is_valid (value.value)) {
+            bytes_t sum = number_add (value.value, count, room);
+            value_list_t *sums = &self->sums;
+            sums->items = memory_grow (sums->items, sums->count, sizeof *sums->items);
+            sums->items[sums->count].bytes = bytes_copy (sum.data, sum.size);
+            value.value = bytes_lend (sums->items[sums->count++].bytes);
+        }
+        summed.siblings.items[summed.siblings.count++] = value;
+    }
+    return summed;
+}
+
 static void s_plan_fields (planner_t *self)
 {
     for (size_t i = 0; i < self->filed.sorted.count;) {
@@ -379,13 +443,17 @@ static void s_plan_fields (planner_t *self)
                          .filed = state_draft_field (&self->filed, name),
                          .merged = state_draft_field (&self->next, name)};
         field.siblings = object_versions (&field.merged, name);
+        i += field.filed.siblings.count;
+        object_t summed = {0};
+        if (s_sum_is_replaced (self, &field))
+            field.filed = summed = s_add_up (self, &field);
         value_list_t values = {0};
         view_values (&field.filed, name, self->rules.wall_ms, &values);
         for (size_t k = 0; k < values.count; k++)
             s_plan_value (self, &field, values.items[k].bytes);
         free (values.items);
         s_plan_count (self, &field);
-        i += field.filed.siblings.count;
+        free (summed.siblings.items);
     }
 }
 
@@ -538,6 +606,9 @@ int import_plan_make (bytes_t state, const value_list_t *values, bytes_t present
     }
     if (rc == 0)
         s_plan (&self, &now, &filed);
+    for (size_t i = 0; i < self.sums.count; i++)
+        bytes_clear (&self.sums.items[i].bytes);
+    free (self.sums.items);
     object_clear (&filed);
     object_clear (&now);
     return rc;

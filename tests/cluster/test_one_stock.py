@@ -137,6 +137,21 @@ class OneVersion(ClusterCase):
         self.move("import", "second")
         self.expect(b"7")
 
+    def test_an_import_adds_no_old_increment_to_a_newer_value(self):
+        self.sell()
+        self.move("export", "first")
+        self.wire.pipeline([["SET", "stock", 100], ["HSET", "shop", "milk", 100]])
+        for _ in range(2):
+            self.move("import", "first")
+            self.assertEqual([self.wire("GET", "stock"), self.wire("HGET", "shop", "milk")], [b"100", b"100"])
+            self.assertEqual(sorted(self.do("get", b"stock")["values"]), [b"100", b"7"])
+            self.assertEqual(sorted(self.do("get", b"shop", field=b"milk")["values"]), [b"100", b"7"])
+
+    def test_a_get_of_the_newest_values_with_their_times_shows_the_sum(self):
+        self.sell()
+        got = self.do("get", b"stock", fields=True, newest=True, times=True)
+        self.assertEqual((got["values"], got.get("count")), ([b"7"], None))
+
     def ends(self, field):
         return self.do("get", b"visitor", field=field, times=True)["times"][0].get("ends")
 
