@@ -80,6 +80,14 @@ class Resends(Case):
             self.do("put", cart, field="other", again=True, **tries[0][2])
             self.assertEqual(self.do("get", cart, field="other")["values"], [b"milk"], "the field is part of the name")
 
+    def test_a_put_id_serves_again_after_a_read_of_the_deleted_key(self):
+        self.begin(1, n=1, r=1, w=1)
+        put = {"value": b"milk", "put_id": os.urandom(16)}
+        replaced = self.do("put", "cart", value=b"eggs", context=self.do("put", "cart", **put)["context"])
+        self.do("delete", "cart", context=replaced["context"])
+        self.do("put", "cart", context=self.do("get", "cart")["context"], **put)
+        self.assertEqual(self.do("get", "cart")["values"], [b"milk"])
+
     def test_a_resent_replace_removes_what_its_first_try_has_missed_and_nothing_later(self):
         self.begin(3)
         write = {"changes": [{"op": "delete"}, {"op": "put", "value": b"new"}], "put_id": os.urandom(16), "w": 3}
