@@ -113,15 +113,15 @@ Test (lookup, a_strict_blind_write_goes_on_without_r_answers)
     rig_close (&rig);
 }
 
-Test (lookup, silent_owners_leave_half_of_a_short_time_out)
+Test (lookup, silent_owners_leave_most_of_a_short_time_out)
 {
     rig_t rig;
     s_open (&rig);
     request_t request = rig_put ("milk");
-    GIVE (request, &request, timeout, 60);
+    GIVE (request, &request, timeout, 80);
     rig_send (&rig, &request);
     rig_absent (&rig, 1);
-    cr_assert_eq (put_until (&rig, MESSAGE_mint), 30 * MS);
+    cr_assert_eq (put_until (&rig, MESSAGE_mint), 10 * MS);
     put_mint (&rig, 1);
     rig_close (&rig);
 }
