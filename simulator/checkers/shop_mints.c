@@ -48,7 +48,8 @@ static size_t s_unseen (const sim_t *sim, const node_t *node, const mint_t *mint
     if (mint->lease_ms == 0 || mint->context.vv.count + mint->context.scopes.count > 0)
         return 0;
     bytes_t all = inventory_merge (sim, names_key_number (sim, mint->key), 1u << node->index);
-    object_decode (all, &object);
+    bytes_t more = object_merge_states (all, mint->found); /* What that removes, others have. */
+    object_decode (more.size > 0 ? more : all, &object);
     key_expiry_collect (&object, &expiries);
     for (size_t i = 0; i < object.siblings.count; i++) {
         const sibling_t *one = &object.siblings.items[i];
@@ -57,6 +58,7 @@ static size_t s_unseen (const sim_t *sim, const node_t *node, const mint_t *mint
                  key_expiry_visible_until (&expiries, one) >= from_ms;
     }
     object_clear (&object);
+    bytes_clear (&more);
     bytes_clear (&all);
     return count;
 }
