@@ -122,9 +122,23 @@ bool exchange_is_refused (exchange_t *self);
 
 /*  Whether the body is declared as JSON. If not, responds with an error. */
 bool exchange_has_json (exchange_t *self);
-/*  Parses and frees the body, an array of `min` to `max` items. If it is none, sets the order's
- *  error and returns NULL. A worker thread may call this. */
-json_t *exchange_take_array (exchange_t *self, unsigned min, unsigned max, const char *items);
+
+/*  A call of a bulk request, or a change of a PATCH. */
+typedef struct {
+    input_t input;
+    cw_op_t op;
+} exchange_item_t;
+
+typedef struct {
+    exchange_item_t *items;
+    size_t count;
+} exchange_items_t;
+
+/*  Parses and frees the body, an array of `min` to `max` items, each of which `take` checks. If it
+ *  is none, sets the order's error and returns false. A worker thread may call this. */
+bool exchange_take_items (exchange_t *self, unsigned min, unsigned max, const char *noun,
+                          cw_op_t (*take) (input_t *, json_t *), exchange_items_t *items);
+void exchange_clear_items (exchange_items_t *items);
 
 /*  Starts the clock of a complete request. Returns false if too little of its time is left. */
 bool exchange_is_in_time (exchange_t *self);

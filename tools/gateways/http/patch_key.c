@@ -9,9 +9,8 @@
 typedef struct patch {
     tagged_call_t item;
     cw_change_t *changes;
-    input_t *inputs; /* own the bytes of the changes */
-    size_t count;
-    char *tag; /* of the response */
+    exchange_items_t inputs; /* own the bytes of the changes */
+    char *tag;               /* of the response */
 } patch_t;
 
 /*  Parses the body. If it returns false, the order has the error. */
@@ -19,18 +18,15 @@ static bool s_read_changes (exchange_t *self)
 {
     patch_t *patch = self->patch;
     bool renews = self->atomic && (self->order.with.ttl > 0 || self->order.with.persist);
-    json_t *array = exchange_take_array (self, renews ? 0 : 1, LIMIT_CHANGES_COUNT, "changes");
-    if (!array)
+    if (!exchange_take_items (self, renews ? 0 : 1, LIMIT_CHANGES_COUNT, "changes",
+                              input_take_change, &patch->inputs))
         return false;
-    patch->count = json_array_size (array);
-    patch->changes = memory_new (patch->count, sizeof *patch->changes);
-    patch->inputs = memory_new (patch->count, sizeof *patch->inputs);
-    for (size_t i = 0; i < patch->count && self->order.call.status == CW_OK; i++) {
-        input_t *input = &patch->inputs[i];
-        cw_op_t op = input_take_change (input, json_array_get (array, i));
+    patch->changes = memory_new (patch->inputs.count, sizeof *patch->changes);
+    for (size_t i = 0; i < patch->inputs.count && self->order.call.status == CW_OK; i++) {
+        const input_t *input = &patch->inputs.items[i].input;
         cw_call_options_t with = input_options (input);
         bytes_t value = input_bytes (input, "value");
-        patch->changes[i] = (cw_change_t){.op = op,
+        patch->changes[i] = (cw_change_t){.op = patch->inputs.items[i].op,
                                           .ttl = with.ttl,
                                           .field = with.field,
                                           .value = {value.data, value.size},
@@ -41,17 +37,16 @@ static bool s_read_changes (exchange_t *self)
                       input->refusal);
         }
     }
-    json_decref (array);
     self->order.with.changes = patch->changes;
-    self->order.with.changes_count = patch->count;
+    self->order.with.changes_count = patch->inputs.count;
     return self->order.call.status == CW_OK;
 }
 
 static json_t *s_describe (const patch_t *patch)
 {
     json_t *array = json_array ();
-    int64_t *counts = memory_new (patch->count, sizeof *counts);
-    size_t count = cw_counts (&patch->item.call.result, counts, patch->count);
+    int64_t *counts = memory_new (patch->inputs.count, sizeof *counts);
+    size_t count = cw_counts (&patch->item.call.result, counts, patch->inputs.count);
     for (size_t i = 0; i < count; i++)
         json_array_append_new (array, json_integer (counts[i]));
     free (counts);
@@ -99,9 +94,7 @@ static void s_done (task_t *task)
     else if (self->atomic && self->code == MHD_HTTP_OK)
         conditional_add_headers (self);
     tagged_call_clear (&patch->item);
-    for (size_t i = 0; i < patch->count; i++)
-        input_clear (&patch->inputs[i]);
-    free (patch->inputs);
+    exchange_clear_items (&patch->inputs);
     free (patch->changes);
     free (patch->tag);
     free (patch);

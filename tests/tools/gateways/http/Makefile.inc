@@ -5,6 +5,7 @@ unit_tests += %D%/unit
 	%D%/test_body_sum.c \
 	%D%/test_exchange.c \
 	%D%/test_input.c \
+	%D%/test_json_items.c \
 	%D%/test_seen.c \
 	%D%/test_siblings_body.c \
 	%D%/test_tag.c

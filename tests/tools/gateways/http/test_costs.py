@@ -58,6 +58,28 @@ class Costs(ClusterCase):
         self.assertEqual(self.post(gets(["blank"] * 20)), ["ok"] * 11 + ["too_large"] * 9)  # Each byte is \u0000.
         self.assertLess(self.memory("VmHWM"), 2 * 128 * MIB)
 
+    def test_a_body_takes_memory_by_its_size_whatever_its_shape(self):
+        self.begin()
+        size, before = 4 * MIB, self.memory("VmHWM")
+        def many(item, size=size):
+            return ",".join([item] * (size // (len(item) + 1)))
+        call, nulls = '{"op":"get","key":"k","id":%s}', ",".join('"%x":null' % i for i in range(size // 13))
+        for name, body, bulk in (("too many calls", "[%s]" % many(call % 1), 400),
+                                 ("one wide call", "[%s]" % (call % "[%s]" % many("{}")), 400),
+                                 ("many members", '[{"op":"get","key":"k",%s}]' % nulls, 400),
+                                 ("no array", call % "[%s]" % many("[]"), 400),
+                                 ("no end", "[[%s]" % many("{}"), 400),
+                                 ("one string", '["%s"]' % many("{}"), 200),
+                                 ("many wide calls", "[%s]" % many(call % "[%s]" % many("{}", 1000)), 200)):
+            with self.subTest(name):
+                self.assertEqual(self.http.ask("POST", "/keys", body, **JSON)[0], bulk)
+                self.assertEqual(self.http.ask("PATCH", "/keys/k", body, **JSON)[0], 400)
+                self.assertLess(self.memory("VmHWM") - before, 8 * size)
+        puts = [{"op": "put", "key": "first", "value": "v"}]
+        for wrong in json.dumps(puts * 10001), json.dumps(puts * 100)[:-1] + ",{]":
+            self.assertEqual(self.http.ask("POST", "/keys", wrong, **JSON)[0], 400)
+        self.assertEqual(self.post(gets(["first"] * 10000)), ["not_found"] * 10000)
+
     def test_an_idle_gateway_gives_memory_back(self):
         self.begin()
         self.http.ask("PUT", "/keys/page", "text " * 2000)
