@@ -9,7 +9,7 @@
 #define KEPT_US 600000000u
 static_assert (KEPT_US > 10 * LIMIT_TIMEOUT_MS * 1000, "far longer than a client resends a write");
 
-static size_t s_count (bytes_t list)
+size_t revisions_count (bytes_t list)
 {
     return list.size >= PAIR_BYTES ? list.size / PAIR_BYTES - 1 : 0;
 }
@@ -33,12 +33,17 @@ uint64_t revisions_last (bytes_t list)
 
 uint64_t revisions_dropped (bytes_t list)
 {
-    return s_read (list, s_count (list), 0);
+    return s_read (list, revisions_count (list), 0);
+}
+
+uint64_t revisions_before (bytes_t list, size_t index)
+{
+    return index < revisions_count (list) ? s_read (list, index + 1, 0) : 0;
 }
 
 bool revisions_follow (bytes_t list, uint64_t number)
 {
-    for (size_t i = 1; i <= s_count (list) && number > 0; i++)
+    for (size_t i = 1; i <= revisions_count (list) && number > 0; i++)
         if (s_read (list, i, 0) == number)
             return true;
     return false;
@@ -46,7 +51,7 @@ bool revisions_follow (bytes_t list, uint64_t number)
 
 revision_tag_t revisions_find (bytes_t list, uint64_t write_id)
 {
-    size_t count = s_count (list);
+    size_t count = revisions_count (list);
     for (size_t i = 0; i < count; i++)
         if (s_read (list, i, 1) == write_id)
             return (revision_tag_t){s_read (list, i, 0), i == 0 ? s_read (list, count, 1) : 0};
@@ -56,7 +61,7 @@ revision_tag_t revisions_find (bytes_t list, uint64_t write_id)
 bytes_t revisions_add (bytes_t list, revision_tag_t tag, uint64_t write_id)
 {
     uint8_t next[LIMIT_REVISIONS_BYTES];
-    size_t kept = s_count (list);
+    size_t kept = revisions_count (list);
     while (kept >= LIMIT_REVISIONS_COUNT ||
            (kept > 0 && s_read (list, kept - 1, 0) + KEPT_US < tag.revision))
         kept--;

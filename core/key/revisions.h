@@ -21,6 +21,10 @@ uint64_t revisions_last (bytes_t list);
 /*  Returns the highest number that the list has dropped, or 0. */
 uint64_t revisions_dropped (bytes_t list);
 
+size_t revisions_count (bytes_t list);
+/*  Returns the number that was the newest before the revision at `index`, where 0 is the newest. */
+uint64_t revisions_before (bytes_t list, size_t index);
+
 /*  Returns true if the list has this revision, and a later one. */
 bool revisions_follow (bytes_t list, uint64_t number);
 
