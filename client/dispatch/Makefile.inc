@@ -3,6 +3,7 @@
 libclient_a_SOURCES += \
 	%D%/dispatch.c %D%/dispatch.h \
 	%D%/dispatcher.c %D%/dispatcher.h %D%/dispatcher_state.h \
+	%D%/downgrade.c %D%/downgrade.h \
 	%D%/hot_key.c %D%/hot_key.h \
 	%D%/job_flow.c \
 	%D%/prior_read.c %D%/prior_read.h \

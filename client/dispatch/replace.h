@@ -5,6 +5,10 @@
  *
  *  A write of several fields, or a delete of all, needs the context of the whole key, but none of
  *  its values. That context lists each counter of the key, unless the read is *narrow*.
+ *
+ *  A gateway may have a put or delete *decided*. The read is then a decided get, and the write is a
+ *  conditional write that merges (gateway-protocol.md). Both are repeated if another conditional
+ *  write has come in between. Plain writes cannot defeat it, and their values survive as usual.
  */
 #ifndef CARTWHEEL_REPLACE_H
 #define CARTWHEEL_REPLACE_H
@@ -16,6 +20,12 @@
 /*  The read must meet this condition. With REPLACE_SAME, its context must have a certain hash.
  *  No job has REPLACE_ABSENT, since only a conditional write keeps two creators apart. */
 typedef enum { REPLACE_ANY, REPLACE_ABSENT, REPLACE_PRESENT, REPLACE_SAME } replace_condition_t;
+
+typedef enum {
+    REPLACE_MERGES,
+    REPLACE_DECIDES,        /* It fails without a majority of the key's owners. */
+    REPLACE_DECIDES_IF_ABLE /* It becomes REPLACE_MERGES when downgrade.h says so. */
+} replace_method_t;
 
 typedef enum {
     REPLACE_READING,
@@ -35,6 +45,10 @@ typedef struct replace {
     key_name_list_t names;
     uint32_t spare_shares; /* With up to so many shares of other counters, it is not narrow. */
     replace_condition_t condition;
+    replace_method_t method;
+    /* A decided put also deletes all else that its context covers. Unlike a plain put, it would
+     * otherwise keep the key's expiry time. The caller may set this while the job is held. */
+    bool clears_key;
     uint64_t hash, (*hash_of) (cw_bytes_t key, cw_bytes_t context);
     /* After `hot.deadline_ms`, no write begins if this says that nobody waits. May be NULL. */
     bool (*is_abandoned) (const struct replace *self);
@@ -43,12 +57,16 @@ typedef struct replace {
     bool unread; /* No owner has answered, so the write leaves siblings */
     bool narrow; /* The context lacks the counters of other fields. */
     cw_status_t found;
-    size_t siblings;   /* that a put replaces */
-    size_t read_bytes; /* of the read's reply */
-    uint64_t read_ms;  /* when the read's reply came */
-    bytes_t context;   /* The caller frees it after the job. */
+    size_t siblings;              /* that a put replaces */
+    size_t read_bytes;            /* of the read's reply */
+    uint64_t read_ms;             /* when the read's reply came */
+    bytes_t context;              /* The caller frees it after the job. */
+    uint8_t tag[LIMIT_TAG_BYTES]; /* of a decided read; the caller of a held job may change it */
     /* Internal: */
+    bool needs_quorum; /* The write is `strict`, or for each region. The dispatcher sets this. */
     cw_call_t get;
+    change_t changes[2]; /* of a decided write */
+    key_name_t only;     /* Its field, if any. The read is then narrow, as with `names`. */
     cw_bytes_t field;
     bool times, fields, widened;
 } replace_t;
@@ -59,8 +77,9 @@ void replace_init (replace_t *self, const cw_call_t *write, const cw_call_option
 /*  Replaces the prepared write by the read, or after the read gives the write its context. */
 void replace_prepare (replace_t *self, data_request_t *prepared);
 /*  Takes the outcome of a request, and consumes the reply to a read. Returns the pause before the
- *  next request in ms, or -1 if the job ends. It may change the status and the message then. */
-int replace_take (replace_t *self, cw_status_t *status, absence_t absence, data_request_t **decoded,
-                  char message[CALL_MESSAGE_CHARS]);
+ *  next request in ms, or -1 if the job ends. It may change the status and the message then.
+ *  `absence` and `lacked_time` are as in dispatch_t. */
+int replace_take (replace_t *self, cw_status_t *status, absence_t absence, bool lacked_time,
+                  data_request_t **decoded, char message[CALL_MESSAGE_CHARS]);
 
 #endif

@@ -9,6 +9,7 @@ unit_tests += %D%/unit
 	%D%/test_client.c \
 	%D%/test_direct_routing.c \
 	%D%/test_directory.c \
+	%D%/test_downgrade.c \
 	%D%/test_failover.c \
 	%D%/test_health_check.c \
 	%D%/test_link.c \

@@ -92,8 +92,9 @@ Test (prior_read, a_write_with_a_condition_fails_with_its_read)
             data_request_t *decoded = NULL;
             char message[CALL_MESSAGE_CHARS] = "";
             replace_init (&replace, &(cw_call_t){.op = CW_PUT}, &(cw_call_options_t){0});
-            cr_assert_eq (replace_take (&replace, &status, (absence_t){0}, &decoded, message),
-                          condition == REPLACE_ANY ? 0 : -1);
+            cr_assert_eq (
+                replace_take (&replace, &status, (absence_t){0}, false, &decoded, message),
+                condition == REPLACE_ANY ? 0 : -1);
             cr_assert_eq (status, failures[i]);
         }
 }

@@ -117,9 +117,10 @@ class OneVersion(Race):
                     ("set", {**value, "field": b"f"}, b"f", b"107"), ("remove", {}, None, b"7"), ("remove", {"field": b"f"}, b"f", b"7"),
                     ("overwrite", {"changes": [{"op": "put", "field": b"f", **value}], "ttl": 900}, b"f", b"107")):
                 if (name, operation) not in (("command line", "put"), ("HTTP bulk", "overwrite")):  # They have no such call.
+                    decided = name.startswith("HTTP") and operation == "remove"  # Like a DEL, it reads again after the increment.
                     for start in None, 10:
                         with self.subTest(name, operation=operation, given=given, start=start):
-                            self.assertEqual(self.race(lambda key: call(way, operation, key, given), field, start), wanted)
+                            self.assertEqual(self.race(lambda key: call(way, operation, key, given), field, start), None if decided else wanted)
 
     def test_the_options_of_a_clients_read_change_nothing(self):
         for name, caller in self.callers(self.relay):

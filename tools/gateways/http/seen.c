@@ -1,9 +1,13 @@
 /*  seen.c - see seen.h. */
 #include "seen.h"
 
+#include <string.h>
+
 #include "client/dispatch/dispatcher.h"
 #include "core/hash.h"
+#include "core/key/changes.h"
 #include "core/key/counter_share.h"
+#include "core/key/paxos.h"
 #include "core/key/short_context.h"
 #include "tag.h"
 
@@ -59,6 +63,30 @@ static int s_read_state (seen_t *self, cw_client_t *client, const cw_call_t *wri
     if (get->status == CW_OK || get->status == CW_NOT_FOUND)
         data_conclude (&prepared, &get->result, NULL);
     return s_take_state (self, get);
+}
+
+bool seen_has_fields (cw_bytes_t key, bytes_t context)
+{
+    seen_t self;
+    bool has_fields = s_open (&self, key, (cw_bytes_t){context.data, context.size}) != 0 ||
+                      self.given.times.has_fields;
+    context_clear (&self.given.context);
+    return has_fields;
+}
+
+bytes_t seen_restrict (cw_bytes_t key, cw_bytes_t context, cw_bytes_t field)
+{
+    seen_t self;
+    context_t part = {};
+    bytes_t sealed = {};
+    if (s_open (&self, key, context) == 0) {
+        context_restrict (&self.given.context, s_view (field), &part);
+        self.given.times.shares = (bytes_t){};
+        sealed = context_seal (&part, self.given.key_hash, self.given.times);
+    }
+    context_clear (&part);
+    s_clear (&self);
+    return sealed;
 }
 
 /* ---- contexts without shares ---- */
@@ -184,4 +212,64 @@ seen_verdict_t seen_judge (const cw_call_t *call, cw_bytes_t field)
     }
     s_clear (&self);
     return verdict;
+}
+
+/*  Returns the live version of an earlier try, or NULL. Its put_id ends with the digest of its tag
+ *  (paxos_name_write). A gateway of 0.14.0 has stored it plainly, with the put_id itself. */
+static const sibling_t *s_find_try (const object_t *state, bytes_t put_id, uint64_t digest)
+{
+    for (size_t i = 0; i < state->siblings.count; i++) {
+        const sibling_t *sibling = &state->siblings.items[i];
+        if (sibling->put_id.size == put_id.size && changes_made (sibling, sibling->put_id) &&
+            (bytes_read_number (sibling->put_id.data + 8, 8) == digest ||
+             bytes_equal (sibling->put_id, put_id)))
+            return sibling;
+    }
+    return NULL;
+}
+
+/*  If the list has a try of the write, gives `tag` the revision that this try has read. */
+static bool s_find_revision (bytes_t revisions, bytes_t put_id, revision_tag_t *tag)
+{
+    bool found = false;
+    for (size_t i = 0; !found && i < revisions_count (revisions); i++) {
+        revision_tag_t earlier = {revisions_before (revisions, i), tag->digest};
+        bytes_t encoded = paxos_encode_tag (earlier);
+        found = revisions_find (revisions, paxos_name_write (encoded, put_id).actor).revision > 0;
+        *tag = found ? earlier : *tag;
+        bytes_clear (&encoded);
+    }
+    return found;
+}
+
+/*  Returns a sealed context that covers no live version but those of this put_id. */
+static bytes_t s_cover_try (seen_t *self, bytes_t put_id)
+{
+    context_t own = {};
+    changes_reply (&self->state, &(context_t){}, put_id, &own);
+    self->given.times.shares = (bytes_t){};
+    bytes_t sealed = context_seal (&own, self->given.key_hash, self->given.times);
+    context_clear (&own);
+    return sealed;
+}
+
+int seen_name_decided (const cw_call_t *call, replace_t *replace, bytes_t *stored)
+{
+    seen_t self;
+    bytes_t put_id = bytes_view (call->options.put_id, CW_PUT_ID_BYTES);
+    revision_tag_t tag = paxos_decode_tag (bytes_view (replace->tag, sizeof replace->tag));
+    tag.digest = hash_bytes (put_id);
+    bool known =
+        !s_open (&self, call->key, (cw_bytes_t){replace->context.data, replace->context.size}) &&
+        !s_take_state (&self, call);
+    if (known && !s_find_revision (self.state.revisions, put_id, &tag)) {
+        const sibling_t *version = s_find_try (&self.state, put_id, tag.digest);
+        if (version)
+            *stored = s_cover_try (&self, version->put_id);
+    }
+    bytes_t encoded = paxos_encode_tag (tag);
+    memcpy (replace->tag, encoded.data, sizeof replace->tag);
+    bytes_clear (&encoded);
+    s_clear (&self);
+    return known ? 0 : -1;
 }

@@ -1,12 +1,12 @@
 /*  seen.h - compares the versions that a client has seen with the state of its key.
  *
  *  Elsewhere the gateway treats a context as opaque bytes. Here it opens one, to keep an ETag short
- *  and to recognize a resent write. 
+ *  and to recognize a resent write.
  */
 #ifndef CARTWHEEL_SEEN_H
 #define CARTWHEEL_SEEN_H
 
-#include "client/cartwheel.h"
+#include "client/dispatch/replace.h"
 #include "messages/bytes.h"
 
 /*  Like tag_make and tag_hash. If the context is too long for a tag, the shares of counts are left
@@ -37,5 +37,23 @@ typedef enum {
 /*  Judges a write by its context and put_id. `call` has them, and the result of a get with
  *  `whole`. */
 seen_verdict_t seen_judge (const cw_call_t *call, cw_bytes_t field);
+
+/*  Returns true if the key of this context had fields, or if the read has named one. */
+bool seen_has_fields (cw_bytes_t key, bytes_t context);
+
+/*  Returns the part of a write's context that concerns one field. The caller clears the result. */
+bytes_t seen_restrict (cw_bytes_t key, cw_bytes_t context, cw_bytes_t field);
+
+/*  Changes the tag of a held, decided put, so that a resend is the same write. `call` has its
+ *  put_id, and the result of a decided get with `whole`.
+ *
+ *  The nodes name a conditional write by its tag and put_id, and keep the names of a key's last
+ *  revisions. A resend reads a newer tag. So the tag's digest, which `merge` does not compare,
+ *  comes from the put_id. Each try's name then follows from a revision that the key still lists. If
+ *  one is found, the write gets that revision, and the nodes answer it as they did the first try.
+ *  If the list has dropped that try, or a node of 0.14.0 omits it, a live value shows the digest.
+ *  `*stored` then gets a context of that value, which the caller clears, and the write must not be
+ *  sent. Returns -1 if the get has failed. */
+int seen_name_decided (const cw_call_t *call, replace_t *replace, bytes_t *stored);
 
 #endif

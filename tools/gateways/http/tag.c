@@ -72,6 +72,13 @@ int tag_read (tag_t *self, const char *text)
     return rc || !self->context.size ? -1 : 0;
 }
 
+replace_method_t tag_method (const tag_t *self, cw_op_t op)
+{
+    if (self->kind == TAG_ANY)
+        return REPLACE_DECIDES;
+    return self->kind == TAG_NONE && op == CW_DELETE ? REPLACE_DECIDES_IF_ABLE : REPLACE_MERGES;
+}
+
 void tag_clear (tag_t *self)
 {
     bytes_clear (&self->context);

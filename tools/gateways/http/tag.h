@@ -11,7 +11,7 @@
 #ifndef CARTWHEEL_TAG_H
 #define CARTWHEEL_TAG_H
 
-#include "client/cartwheel.h"
+#include "client/dispatch/replace.h"
 #include "messages/bytes.h"
 
 /*  The digest of values in one of their response forms. */
@@ -38,6 +38,10 @@ typedef struct {
 /*  Parses If-Match: `*` or one tag. Returns -1 for a foreign tag. Always call tag_clear. */
 int tag_read (tag_t *self, const char *text);
 void tag_clear (tag_t *self);
+
+/*  Returns how a write with this tag, which has no context, replaces what it reads. `If-Match: *`
+ *  must not undo a delete, so both are decided. */
+replace_method_t tag_method (const tag_t *self, cw_op_t op);
 
 uint64_t tag_hash (cw_bytes_t context);
 

@@ -101,6 +101,7 @@ void tagged_call_run (cw_client_t *client, tagged_call_t *items, size_t count, s
         item->replace =
             (replace_t){.read.over_damage = true,
                         .condition = item->tag.kind == TAG_HASH ? REPLACE_SAME : REPLACE_ANY,
+                        .method = tag_method (&item->tag, item->call.op),
                         .hash = item->tag.hash,
                         .hash_of = seen_hash,
                         .spare_shares = TAG_SHARES_COUNT};

@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <sys/param.h>
 
+#include "client/dispatch/downgrade.h"
 #include "doubtful_read.h"
 #include "lanes.h"
 #include "lazy_renewal.h"
@@ -132,10 +133,9 @@ void batch_request_on_stall (batch_t *self)
 
 bool batch_request_downgrade_may_help (const batch_t *self)
 {
-    cw_status_t status = self->order.call.status;
     bool asked_majority = self->method != METHOD_MERGING ||
                           (self->may_skip_renewals && self->order.call.op == CW_GET);
-    return asked_majority && status != CW_NO_NODE && status != CW_FORBIDDEN;
+    return asked_majority && downgrade_may_help (self->order.call.status);
 }
 
 void batch_request_fail_majority (batch_t *self)
@@ -155,6 +155,7 @@ void batch_request_fail_majority (batch_t *self)
         return;
     }
     self->queue->unreadable = reads && job_outcome (status, false) == OUTCOME_REFUSED;
-    ordering_fail_majority (self, job_outcome (status, !reads), !batch_request_is_late (self),
+    ordering_fail_majority (self, job_outcome (status, !reads),
+                            downgrade_is_due (status, !reads, batch_request_is_late (self)),
                             self->order.why);
 }
