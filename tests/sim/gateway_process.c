@@ -9,6 +9,7 @@
 #include "gateway_machine.h"
 #include "messages/memory.h"
 #include "tools/cli/shell_line.h"
+#include "tools/gateways/http/tag.h"
 #include "tools/gateways/redis/connection.h"
 #include "tools/gateways/redis/intake.h"
 #include "tools/gateways/redis/batches/batcher.h"
@@ -104,7 +105,8 @@ static void s_end_http (order_t *order)
 {
     http_call_t *self = (http_call_t *) order;
     sim_gateway_t *gateway = self->process->gateway;
-    bool served = order->call.status == CW_OK || order->call.status == CW_NOT_FOUND;
+    bool served = order->call.status == CW_OK ||
+                  (order->call.status == CW_NOT_FOUND && order->call.op == CW_GET);
     const gateway_news_t news = {.client = self->client,
                                  .reply = bytes_text (served ? "+OK\r\n" : "-ERR\r\n"),
                                  .ends = true};
@@ -124,8 +126,12 @@ static void s_begin_http (process_t *process, uint32_t client, words_t words)
     order_t *order = &self->order;
     bytes_write_number (self->put_id, rng_next (&process->gateway->rng), sizeof (uint64_t));
     bytes_t value = words.count > 2 ? words.items[2] : (bytes_t){0};
+    bool deletes = bytes_equal (words.items[0], bytes_text ("HTTP-DELETE"));
+    bool if_present = bytes_equal (words.items[0], bytes_text ("HTTP-IF-PRESENT"));
     *order = (order_t){
-        .call = {.op = words.count > 2 ? CW_PUT : CW_GET,
+        .call = {.op = deletes           ? CW_DELETE
+                       : words.count > 2 ? CW_PUT
+                                         : CW_GET,
                  .key = {words.items[1].data, words.items[1].size},
                  .value = {value.data, value.size},
                  .options = {.timeout_ms = process->options.timeout_ms, .put_id = self->put_id}},
@@ -135,7 +141,10 @@ static void s_begin_http (process_t *process, uint32_t client, words_t words)
         .done = s_end_http};
     self->replace.read.over_damage = self->replace.read.best_effort = true;
     self->replace.hot.deadline_ms = clock_now_ms () + (uint64_t) process->options.timeout_ms;
-    self->replace.hot.repeatable = true;
+    self->replace.hot.repeatable = !deletes && !if_present;
+    self->replace.condition = if_present ? REPLACE_PRESENT : REPLACE_ANY;
+    self->replace.method =
+        tag_method (&(tag_t){.kind = if_present ? TAG_ANY : TAG_NONE}, order->call.op);
     replace_init (&self->replace, &order->call, &order->with);
     process->http_count++;
     multiplexer_start (process->service.multiplexer, order);
@@ -186,7 +195,7 @@ static void s_take_input (process_t *self, redis_connection_t *connection, bytes
     connection->parsed = 0;
     words_t words = s_parse (connection);
     connection->input = (bytes_t){0};
-    if (bytes_equal (words.items[0], bytes_text ("HTTP"))) {
+    if (bytes_begin (words.items[0], bytes_text ("HTTP"))) {
         s_begin_http (self, connection->client, words);
         return;
     }

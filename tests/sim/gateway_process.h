@@ -4,6 +4,7 @@
  *  are the product's, and run on gateway_machine.h. This module stands for the rest: the sockets of
  *  clients, the event loop, and the monitor's thread. A client sends one command at a time.
  *  The process also gives the multiplexer the calls of the HTTP gateway (simulator/gateways.h).
+ *  `HTTP-DELETE KEY` is a DELETE, and `HTTP-IF-PRESENT KEY VALUE` is a PUT with `If-Match: *`.
  */
 #ifndef CARTWHEEL_GATEWAY_PROCESS_H
 #define CARTWHEEL_GATEWAY_PROCESS_H

@@ -14,6 +14,7 @@ libstories_a_SOURCES = \
 	%D%/last_owner.c %D%/last_owner.h \
 	%D%/lazy_sessions.c %D%/lazy_sessions.h \
 	%D%/listing_scene.c %D%/listing_scene.h \
+	%D%/logout_scene.c %D%/logout_scene.h \
 	%D%/machine_story.c %D%/machine_story.h \
 	%D%/one_by_one.c %D%/one_by_one.h \
 	%D%/plain_key.c %D%/plain_key.h \

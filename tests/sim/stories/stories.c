@@ -15,6 +15,7 @@
 #include "last_owner.h"
 #include "lazy_sessions.h"
 #include "listing_scene.h"
+#include "logout_scene.h"
 #include "machine_story.h"
 #include "one_by_one.h"
 #include "read_scenes.h"
@@ -551,6 +552,7 @@ static const story_t s_stories[] = {
     {"deadline-until", 0, deadline_scenes_until},
     {"deadline-abandoned", 0, deadline_scenes_abandoned},
     {"deadline-uploads", 0, deadline_scenes_uploads},
+    {"http-logout", 0, logout_scene_plan},
     {"lazy-sessions", 0, lazy_sessions_direct},
     {"careless-pages", 0, lazy_sessions_direct_pages},
     {"waiting-sessions", 0, waiting_sessions_direct},
