@@ -56,6 +56,89 @@ Test (script, a_refused_script_stores_nothing)
     REDIS_RIG_RUN (cases);
 }
 
+#define LIST(command) "local h = redis.call('" command "', KEYS[1]) "
+#define ALL LIST ("hgetall")
+#define EACH(step) ALL "local t = {} for i = 1, #h, 2 do local k, v = h[i], h[i + 1] " step " end "
+#define ORDER "-NOPERM this script depends on the order of a hash's fields..."
+#define ABC "a=1 b=2 c=3"
+#define TWELVE ABC " d=4 e=5 f=6 g=7 h=8 i=9 j=10 k=11 l=12"
+
+Test (script, one_that_depends_on_the_order_of_a_hash_is_refused_and_stores_nothing)
+{
+    static const redis_case_t cases[] = {
+        {"last=18 tokens=4", EVAL (ALL "redis.call('hset', KEYS[1], 'tokens', h[2] - 1)"), ORDER,
+         ""},
+        {ABC, EVAL (ALL "return h[4]"), ORDER, ""},
+        {"a=0 b=2 c=2", EVAL (ALL "return h[4] == '0'"), ORDER, ""},
+        {"a=1 b=1 c=1 d=1 e=0", EVAL (ALL "return h[4]"), ORDER, ""},
+        {TWELVE " m=13", EVAL (ALL "return h[14]"), ORDER, ""},
+        {ABC, EVAL (LIST ("hkeys") "return h[2]"), ORDER, ""},
+        {ABC, EVAL (LIST ("hvals") "return h[2]"), ORDER, ""},
+        {ABC, EVAL ("return redis.pcall('HSCAN', KEYS[1], 0)[2][4]"), ORDER, ""},
+        {ABC, EVAL ("return redis.call('hrandfield', KEYS[1], 3)[2]"), ORDER, ""},
+        {ABC, EVAL ("return redis.call('hrandfield', KEYS[1], 9, 'withvalues')[4]"), ORDER, ""},
+        {"a=1 b=2", EVAL (ALL "return {h[2], h[4]}"), ORDER, ""},
+        {"a=1 b=2", EVAL (ALL "return {'b', h[2], 'a', h[4]}"), ORDER, ""},
+        {"a=1 b=2", EVAL (ALL "return cjson.encode{b = h[2], a = h[4]}"), ORDER, ""},
+        {"a=1 b=2", EVAL (ALL "redis.call('hset', KEYS[1], 'b', h[2], 'a', h[4])"), ORDER, ""},
+        {"a=1 b=2", EVAL (ALL "redis.call('expire', KEYS[1], h[2])"), ORDER, ""},
+        {"a=1 b=2", EVAL (ALL "redis.call('hdel', KEYS[1], h[1])"), ORDER, ""},
+        {"a=1 b=x", EVAL (ALL "return h[2] + 1"), ORDER, ""},
+        {"a=1 b=2", EVAL (ALL "return {err = h[1]}"), ORDER, ""},
+        {"", EVAL ("redis.call('hset', KEYS[1], 'b', 1, 'a', 2) " ALL "return h[2]"), ORDER, ""},
+        {ABC, "HINCRBY k a 1\n" EVAL (ALL "redis.call('del', KEYS[1]) return h[1]") "\nHLEN k",
+         ":2 " ORDER " :3", "add a 1"},
+    };
+    REDIS_RIG_RUN (cases);
+}
+
+Test (script, one_that_ignores_the_order_of_a_hash_works)
+{
+    static const redis_case_t cases[] = {
+        {"a=1", EVAL (ALL "return h[2]"), "$1 1", ""},
+        {"a=1 b=2", EVAL (ALL "return h"), "*4 $1 a $1 1 $1 b $1 2", ""},
+        {"a=1 b=2", EVAL (LIST ("hvals") "h[3] = 7 return {5, h}"), "*2 :5 *3 $1 1 $1 2 :7", ""},
+        {ABC, EVAL ("return redis.call('hscan', KEYS[1], 0)"), "*2 $1 0 *6 $1 a ...", ""},
+        {ABC, EVAL (EACH ("t[k] = v") "return redis.call('hincrby', KEYS[1], 'a', t.c)"), ":4",
+         "add a 3"},
+        {ABC, EVAL (EACH ("if v > '1' then t[#t + 1] = k t[#t + 1] = v * 2 end") "return t"),
+         "*4 $1 b :4 $1 c :6", ""},
+        {"1=2 2=1 3=5", EVAL (EACH ("t[i] = k + 0 t[i + 1] = v") "return t"), "*6 :1 $1 2 ...", ""},
+        {ABC, EVAL (EACH ("t[#t + 1] = {v, k}") "return t"), "*3 *2 $1 1 $1 a ...", ""},
+        {ABC, EVAL (EACH ("t[#t + 1] = k .. '=' .. v") "return t"), "*3 $3 a=1 ...", ""},
+        {ABC, EVAL (LIST ("hvals") "table.sort(h) return table.concat(h)"), "$3 123", ""},
+        {"a=0.1 b=0.2 c=0.3",
+         EVAL (
+             EACH ("t.sum = (t.sum or 0) + v") "return redis.call('hset', KEYS[1], 'sum', t.sum)"),
+         ":1", "put sum 0.6..."},
+        {TWELVE, EVAL (EACH ("t[k] = v") "return cjson.encode(t)"), "$100 {...}", ""},
+        {TWELVE, EVAL (EACH ("t[k] = v") "return 'x' .. cjson.encode{t, 1}"), "$105 x[{...},1]",
+         ""},
+        {TWELVE, EVAL (EACH ("t[k] = v") "h = {} for k in pairs(t) do h[#h + 1] = k end return h"),
+         "*12 ...", ""},
+        {ABC, EVAL (ALL "return cjson.encode(h)"), "$25 [\"a\",\"1\",\"b\",\"2\",\"c\",\"3\"]", ""},
+        {ABC, EVAL (ALL "return {math.random(1e9), redis.call('time')}"), "*2 :...", ""},
+        {TWELVE, EVAL (ALL "return redis.call('hrandfield', KEYS[1], 5)"), "*5 ...", ""},
+        {ABC, EVAL (ALL "redis.call('hincrby', KEYS[1], 'a', 1) error('no')"), "-ERR ...no",
+         "add a 1"},
+        {"a=1 b=2", EVAL (ALL "return cjson.encode{'a', 'b'} .. cjson.encode{'b', 'a'}"),
+         "$18 [\"a\",\"b\"][\"b\",\"a\"]", ""},
+        {ABC, EVAL (ALL "h.all = h return h"), "*6 ...", ""},
+    };
+    REDIS_RIG_RUN (cases);
+}
+
+Test (script, gets_a_small_set_of_integers_by_number)
+{
+    static const redis_case_t cases[] = {
+        {"#-1 #-5 #10 #9", EVAL (LIST ("smembers") "return h"), "*4 $2 -5 $2 -1 $1 9 $2 10", ""},
+        {"#10 #19 #2 #9", EVAL ("return redis.call('sscan', KEYS[1], 0, 'match', '*9')[2]"),
+         "*2 $1 9 $2 19", ""},
+        {"#10 #9 #a", EVAL (LIST ("smembers") "return h[1]"), "$2 10", ""},
+    };
+    REDIS_RIG_RUN (cases);
+}
+
 Test (script, selects_only_its_own_database)
 {
     static const redis_case_t cases[] = {

@@ -42,6 +42,17 @@ class Scripts(Base):
             self.assertRegex(str(replies[2]), "NOPERM .*(%s)" % reason, source)
             self.assertEqual(wire("GET", "k"), b"abc", source)
 
+    def test_a_token_bucket_must_read_its_fields_by_name(self):
+        """On Redis, `tokens` comes first, because it is made first."""
+        wire = self.serve()
+        bucket = ("local left = tonumber(%s or 5) if left < 1 then return 0 end "
+                  "redis.call('HSET', KEYS[1], 'tokens', left - 1, 'last_refill', 1800000000) return 1")
+        by_position = ["EVAL", bucket % "redis.call('HGETALL', KEYS[1])[2]", 1, "logins"]
+        self.assertEqual(wire(*by_position), 1)
+        self.fails("^NOPERM .*order of a hash's fields.*HMGET", by_position)
+        by_name = bucket % "redis.call('HMGET', KEYS[1], 'tokens')[1]"
+        self.assertEqual([wire("EVAL", by_name, 1, "logins") for _ in range(6)], [1, 1, 1, 1, 0, 0])
+
     def test_only_the_first_of_keys_is_a_key(self):
         """rspamd passes its numbers in KEYS."""
         wire = self.serve()

@@ -34,7 +34,10 @@ typedef struct {
     struct sandbox_run {
         void *argument;
         uint16_t random[3]; /* the state of math.random, once it is `seeded` */
+        uint16_t seed[3];   /* its first state, if the script has not chosen that */
         bool seeded;
+        /* If set, it gets the argument and the text of each cjson.encode on top of the stack. */
+        void (*on_json) (lua_State *lua);
         /* Internal: */
         bool limited, refused;
         bool changed; /* It has changed a member of a seal. */

@@ -1,7 +1,8 @@
 /*  script.h - runs a script of EVAL on the copy of its key, and converts values as Redis does.
  *
  *  As in Redis, a script that raises an error keeps its earlier changes. One that the gateway
- *  refuses changes nothing, and neither `pcall` nor `redis.pcall` hides a refusal.
+ *  refuses changes nothing, and neither `pcall` nor `redis.pcall` hides a refusal. A script
+ *  that depends on the order of a hash's fields is refused (listings.h).
  */
 #ifndef CARTWHEEL_SCRIPT_H
 #define CARTWHEEL_SCRIPT_H
