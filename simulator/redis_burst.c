@@ -15,7 +15,9 @@
 #define SECOND_US UINT64_C (1000000)
 #define GATEWAYS_COUNT 3u
 #define FIRST_WORKERS_COUNT 48u /* They measure the capacity. */
-#define WORKERS_MAX_COUNT 8192u /* Higher numbers are the clients of the sale. */
+#define WORKERS_MAX_COUNT 8192u /* Higher numbers are visitors, who send one command. */
+#define FIRST_BUYER 65536u      /* From this number on, they are the clients of the sale. */
+#define LIGHT_SHARE 5u          /* A light load is this share of the capacity. */
 #define ARTICLES_COUNT 4u       /* Their keys have the lowest numbers. */
 #define SALE_US (8 * SECOND_US)
 #define SALE_PERCENT 10u /* of the capacity */
@@ -27,6 +29,9 @@ typedef struct redis_burst {
     uint32_t workers; /* Those with a lower number go on after a reply. */
     uint32_t open;    /* commands */
     uint32_t served, failed;
+    uint32_t visitors;    /* the number of the next one */
+    uint32_t first_light; /* The visitors from this number on are the light load. */
+    uint32_t light_served;
     bool sold[ARTICLES_COUNT][NUMBERS_COUNT];
 } redis_burst_t;
 
@@ -46,13 +51,21 @@ static void s_send (sim_t *sim, uint32_t client, const char *verb, uint32_t key,
     char name[32];
     names_burst (key, name, sizeof name);
     sim->redis_burst->open++;
-    gateways_send (sim, client < WORKERS_MAX_COUNT ? 0 : client % GATEWAYS_COUNT, client, "%s %s%s",
-                   verb, name, rest);
+    gateways_send (sim, client < FIRST_BUYER ? 0 : client % GATEWAYS_COUNT, client, "%s %s%s", verb,
+                   name, rest);
 }
 
+/*  A visitor writes only in the light load. */
+static bool s_writes (const redis_burst_t *self, uint32_t client)
+{
+    return client % 2 == 1 && (client < WORKERS_MAX_COUNT || client >= self->first_light);
+}
+
+/*  The key is missing, so the write costs the nodes about as much as the read. */
 static void s_work (sim_t *sim, uint32_t client)
 {
-    s_send (sim, client, "EXISTS", sim->redis_burst->keys++, "");
+    redis_burst_t *self = sim->redis_burst;
+    s_send (sim, client, s_writes (self, client) ? "PERSIST" : "EXISTS", self->keys++, "");
 }
 
 /*  A buyer's number tells the article. */
@@ -77,7 +90,11 @@ static void s_listen (sim_t *sim, const gateway_news_t *news)
     if (news->merged || news->catching_up)
         sim_fail (sim, "needless-merge", "with all nodes up, the command of client %u has merged",
                   news->client);
-    if (news->client >= WORKERS_MAX_COUNT && news->reply.data[0] == ':')
+    if (news->reply.data[0] != '-')
+        self->light_served += news->client >= self->first_light;
+    else if (news->client < FIRST_BUYER && !s_writes (self, news->client))
+        sim_fail (sim, "session-waits", "the read of client %u fails in an overload", news->client);
+    if (news->client >= FIRST_BUYER && news->reply.data[0] == ':')
         s_check_number (sim, news->client, news->reply);
     if (news->client < self->workers)
         s_work (sim, news->client);
@@ -154,11 +171,46 @@ static uint32_t s_play_pool (sim_t *sim)
     return capacity;
 }
 
+/*  Sends so many visitors a second. */
+static void s_visit (sim_t *sim, uint32_t rate, uint64_t length_us)
+{
+    redis_burst_t *self = sim->redis_burst;
+    for (uint64_t end_us = sim->now_us + length_us; sim->now_us < end_us && !sim->failed;) {
+        if (self->visitors < FIRST_BUYER)
+            s_work (sim, self->visitors++);
+        sim_pass (sim, sim->now_us + scenario_wait (&self->rng, SECOND_US / rate), false);
+    }
+}
+
+/*  Returns how many of its commands have failed, or lack a reply a second after the last one. */
+static uint32_t s_load_lightly (sim_t *sim, uint32_t rate)
+{
+    redis_burst_t *self = sim->redis_burst;
+    self->light_served = 0;
+    uint32_t first = self->first_light = self->visitors;
+    s_visit (sim, rate, SECOND_US / 2);
+    sim_pass (sim, sim->now_us + SECOND_US, false);
+    return self->visitors - first - self->light_served;
+}
+
+static void s_play_readers (sim_t *sim, uint32_t capacity)
+{
+    redis_burst_t *self = sim->redis_burst;
+    uint32_t light = 1 + capacity / LIGHT_SHARE;
+    s_visit (sim, 3 * capacity, 5 * SECOND_US);
+    if (self->open < capacity)
+        sim_fail (sim, "reached", "only %u reads wait after their burst", self->open);
+    s_visit (sim, light, 5 * SECOND_US);
+    trace_say (&sim->trace, sim->now_us, "burst: %u reads still wait", self->open);
+    burst_check_recovery (sim, "commands behind the readers", s_load_lightly, light);
+    s_await_replies (sim);
+}
+
 static void s_play_sale (sim_t *sim, uint32_t capacity)
 {
     redis_burst_t *self = sim->redis_burst;
     uint64_t times = scenario_between (&self->rng, 1, 3); /* A put costs more than a read. */
-    uint32_t client = WORKERS_MAX_COUNT;
+    uint32_t client = FIRST_BUYER;
     for (uint64_t end_us = sim->now_us + SALE_US; sim->now_us < end_us && !sim->failed;) {
         burst_send_put (sim, self->keys++, rng_below (&self->rng, sim->plan.nodes_count));
         if (rng_below (&self->rng, 100 * times) < SALE_PERCENT) {
@@ -179,11 +231,15 @@ void redis_burst_play (sim_t *sim)
     redis_burst_t *self = sim->redis_burst = memory_new (1, sizeof *self);
     rng_seed (&self->rng, sim->plan.seed ^ 0x7065616b);
     self->keys = ARTICLES_COUNT;
+    self->visitors = WORKERS_MAX_COUNT;
+    self->first_light = FIRST_BUYER;
     gateways_start (sim, GATEWAYS_COUNT, "", s_listen);
     sim_pass (sim, sim->now_us + SECOND_US, false);
     uint32_t capacity = s_play_pool (sim);
-    if (capacity > 0)
+    if (capacity > 0) {
+        s_play_readers (sim, capacity);
         s_play_sale (sim, capacity);
+    }
     gateways_stop (sim);
     free (self);
     sim->redis_burst = NULL;

@@ -13,6 +13,8 @@
 /*  A flow is overloaded for so long. If its own refusals prolonged that time, a pool of workers
  *  that needs more patience would be refused for ever. */
 #define OVERLOADED_MS 1000u
+/*  After so long a wait, the oldest of a two-ended flow has its turn even in an overload. */
+#define STARVING_TIMEOUTS 3u
 #define GROWTH_SHARE 8u /* A backlog grows if it gains more than this share. */
 #define REFUSED_MS 100u /* A request follows a refusal if it comes within this time. */
 
@@ -50,7 +52,8 @@ static flow_t *s_classify (fair_queue_t *self, fair_entry_t *entry)
     entry->bytes = MAX (entry->sent_bytes, read_bytes);
     flow_t wanted = {.user = entry->user, .bulk = entry->bulk}, *flow;
     wanted.patient = entry->patient;
-    wanted.patient_writes = entry->patient && entry->writes;
+    wanted.two_ended = entry->two_ended;
+    wanted.patient_writes = entry->patient && entry->writes && !entry->two_ended;
     for (uint64_t bytes = entry->bytes; bytes >= REPLY_SIZES_LARGE_BYTES; bytes /= CLASS_FACTOR)
         wanted.size_class++;
     if (wanted.size_class > 0)
@@ -58,7 +61,8 @@ static flow_t *s_classify (fair_queue_t *self, fair_entry_t *entry)
     for (flow = TAILQ_FIRST (&self->flows); flow; flow = TAILQ_NEXT (flow, link))
         if (flow->user == wanted.user && flow->kind == wanted.kind &&
             flow->size_class == wanted.size_class && flow->bulk == wanted.bulk &&
-            flow->patient == wanted.patient && flow->patient_writes == wanted.patient_writes)
+            flow->patient == wanted.patient && flow->patient_writes == wanted.patient_writes &&
+            flow->two_ended == wanted.two_ended)
             return flow;
     flow = memory_resize (NULL, 1, sizeof *flow);
     *flow = wanted;
@@ -95,15 +99,26 @@ static bool s_yields (const fair_queue_t *self, const flow_t *own)
     return false;
 }
 
+bool fair_queue_serves_newest (const fair_queue_t *self, const flow_t *flow, uint64_t now_ms)
+{
+    const fair_entry_t *oldest = TAILQ_FIRST (&flow->waiting);
+    return flow->two_ended && oldest &&
+           (now_ms < flow->overloaded_ms || now_ms > oldest->came_ms + self->timeout_ms / 2);
+}
+
 /*  Returns the entry that the flow serves next, or NULL. */
 static fair_entry_t *s_first (const fair_queue_t *self, const flow_t *flow, uint64_t now_ms)
 {
     fair_entry_t *oldest = TAILQ_FIRST (&flow->waiting);
     if (!oldest || oldest->urgent || !flow->patient)
         return oldest;
-    if (s_yields (self, flow))
+    if (!flow->two_ended && s_yields (self, flow))
         return NULL;
-    return now_ms < flow->overloaded_ms ? TAILQ_LAST (&flow->waiting, fair_entries) : oldest;
+    bool starves =
+        flow->two_ended && now_ms > oldest->came_ms + STARVING_TIMEOUTS * self->timeout_ms;
+    bool newest = (now_ms < flow->overloaded_ms && !starves) ||
+                  (flow->newest_is_next && fair_queue_serves_newest (self, flow, now_ms));
+    return newest ? TAILQ_LAST (&flow->waiting, fair_entries) : oldest;
 }
 
 static bool s_is_idle (const flow_t *flow)
@@ -190,6 +205,7 @@ void fair_queue_open (fair_queue_t *self, fair_entry_t *entry)
 {
     flow_t *flow = entry->flow = s_classify (self, entry);
     flow->backlog++;
+    flow->newest_is_next = !flow->newest_is_next;
     flow->places += window_places (1, entry->bytes);
     self->places[flow->kind] += window_places (1, entry->bytes);
     TAILQ_REMOVE (&self->flows, flow, link);

@@ -34,7 +34,8 @@ typedef struct fair_entry {
     bool writes;
     bool bulk; /* Pipelines have flows of their own. */
     bool patient;
-    bool urgent; /* It goes to the head of its flow. */
+    bool two_ended; /* It is patient too; see fair_queue_serves_newest. */
+    bool urgent;    /* It goes to the head of its flow. */
     /* Set by the queue: */
     uint64_t bytes;       /* the expected size of its request or reply, whichever is more */
     struct flow *flow;    /* valid while it waits or is in flight, and until fair_queue_next */
@@ -49,6 +50,8 @@ typedef struct flow {
     unsigned size_class;
     bool bulk;
     bool patient;
+    bool two_ended;
+    bool newest_is_next; /* It is the turn of that end. */
     bool patient_writes; /* They finish pages that have begun, so they wait behind no reads. */
     TAILQ_HEAD (fair_entries, fair_entry) waiting;
     size_t backlog;         /* its entries that wait or are in flight */
@@ -76,6 +79,12 @@ void fair_queue_remove (fair_entry_t *entry);
 /*  Returns the waiting entry that may begin now, or NULL. `admits` is a further window, or NULL. */
 fair_entry_t *fair_queue_next (fair_queue_t *self, bool (*admits) (fair_entry_t *, uint64_t now_ms),
                                uint64_t now_ms);
+/*  A *two-ended* flow is a patient one that serves its newest and its oldest request in turn, once
+ *  the oldest has waited for half a time-out. So a light load passes the backlog of a burst, and
+ *  yet no request starves behind a pool of workers that never lets the backlog end.
+ *
+ *  Returns true if the flow is two-ended, and serves its newest requests at present. */
+bool fair_queue_serves_newest (const fair_queue_t *self, const flow_t *flow, uint64_t now_ms);
 bool fair_queue_has_room (const fair_queue_t *self, flow_kind_t kind);
 /*  Returns the time until the caller should look at the waiting entries, and `max_ms` at most. */
 long fair_queue_wait_ms (const fair_queue_t *self, long max_ms);

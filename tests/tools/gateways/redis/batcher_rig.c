@@ -333,12 +333,12 @@ static void s_say (int *client, const char *commands)
     cr_assert (dprintf (*client, "%s\n", commands) > 0 || s_rig.service.stopping_since_ms > 0);
 }
 
-static void s_crowd (bool serves)
+static void s_crowd (const char *verb, bool serves)
 {
     static unsigned serial;
     for (size_t i = 0; i < 300; i++) {
         char command[32];
-        snprintf (command, sizeof command, "GET other%u", serial++);
+        snprintf (command, sizeof command, "%s other%u", verb, serial++);
         s_say (&s_rig.clients[NAMED_COUNT + i / 5], command);
     }
     s_rig.serves = serves;
@@ -418,7 +418,9 @@ static bool s_step (const char *step)
     else if (!strncmp (step, "sleeps ", 7))
         s_rig.now_us += 1000 * strtoull (step + 7, NULL, 10);
     else if (!strcmp (step, "busy") || !strcmp (step, "stuck"))
-        s_crowd (*step == 'b');
+        s_crowd ("GET", *step == 'b');
+    else if (!strcmp (step, "rush") || !strcmp (step, "jam"))
+        s_crowd ("DEL", *step == 'r');
     else if (!strcmp (step, "silence") || !strcmp (step, "nodes answer"))
         s_rig.silent = *step == 's';
     else if (!strcmp (step, "loaded"))

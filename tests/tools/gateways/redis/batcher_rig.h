@@ -39,6 +39,7 @@
  *      sleeps 500        They pass while the gateway stands still.
  *      busy              Other clients send 300 reads, of which the nodes answer 50 a second.
  *      stuck             The nodes answer none of them.
+ *      rush, jam         Like `busy` and `stuck`, with deletes of missing keys in place of reads.
  *      silence           No node answers pings, until a request is answered or `nodes answer`.
  *      flood SET %s v    Other clients send 600 such commands, each on a key of its own.
  *      loaded            Large values of other clients fill the window of bytes.

@@ -9,21 +9,68 @@ Test (lanes, excess_is_refused_after_a_second)
 {
     static const batcher_case_t cases[] = {
         {"another node is tried first",
-         "busy | a> INCR k | +290 | moved 0 | +30 | moved 1 | +670 | +30 | a" OVERLOADED},
+         "rush | a> INCR k | +290 | moved 0 | +30 | moved 1 | +670 | +30 | a" OVERLOADED},
         {"further commands wait briefly, for a second",
-         "busy | +1020 | +500 | busy | a> GET k | +90 | +30 | a" OVERLOADED},
+         "rush | +1020 | +500 | rush | a> DEL k | +90 | +30 | a" OVERLOADED},
         {"their refusals do not prolong that second",
-         "busy | +1020 | +800 | busy | a> GET k | +120 | a" OVERLOADED
-         " | +100 | busy | a> GET k | +500"},
-        {"then they wait as before", "busy | +1020 | +1900 | busy | a> GET k | +990"},
-        {"a MULTI is refused whole", "busy | a> MULTI\nSET k 1\nSET j 1\nEXEC | "
+         "rush | +1020 | +800 | rush | a> DEL k | +120 | a" OVERLOADED
+         " | +100 | rush | a> DEL k | +500"},
+        {"then they wait as before", "rush | +1020 | +1900 | rush | a> DEL k | +990"},
+        {"a MULTI is refused whole", "rush | a> MULTI\nSET k 1\nSET j 1\nEXEC | "
                                      "a< +OK +QUEUED +QUEUED | +1020 | a" OVERLOADED},
-        {"a refused WATCH fails its EXEC", "busy | a> WATCH k | +1020 | a" OVERLOADED
-                                           " | a> MULTI\nDEL k\nEXEC | a< +OK +QUEUED *-1"},
+        {"a refused WATCH fails its EXEC",
+         "--timeout 3000 | busy | a> WATCH k | +1020 | a" OVERLOADED
+         " | a> MULTI\nDEL k\nEXEC | a< +OK +QUEUED *-1"},
         {"a pause is no overload, even if commands do not wait through it",
          "--timeout 3000 | stuck | a> GET k | +2990 | +30 | a" OVERLOADED},
         {"a silence behind large values is no pause",
-         "stuck | loaded | a> GET k | +990 | +30 | a" OVERLOADED},
+         "jam | loaded | a> DEL k | +990 | +30 | a" OVERLOADED},
+    };
+    BATCHER_RIG_RUN (cases);
+}
+
+#define SHED                                                                                     \
+    "<- overloaded | +300 | -> get k... | <- overloaded | +300 | -> get k... | <- overloaded | " \
+    "+500 | "
+#define WAITS "-> get k... | " SHED "-> get k... | <- none | "
+#define TWO_QUEUED "-> get k... | a< +OK +QUEUED +QUEUED | "
+
+Test (lanes, a_read_waits_in_an_overload)
+{
+    static const batcher_case_t cases[] = {
+        {"in the queue", "busy | a> GET k | +1400 | +200 | -> get k | <- =v | a< $1 v"},
+        {"after refusals of the nodes", "a> GET k | " WAITS "a< $-1"},
+        {"for 30 s", "a> GET k | -> get k | <- overloaded | sleeps 30000 | a" OVERLOADED},
+        {"not without its client", "busy | a> GET k | busy | a leaves | +1300 | connections 60"},
+        {"on a relaxed key", "--relaxed k | a> HGETALL k | " WAITS "a< *0"},
+        {"on an exact key", "--exact k | a> GET k | " WAITS "a< $-1"},
+        {"of several keys", "a> MGET k k | " WAITS "a< *2 $-1 $-1"},
+        {"WATCH", "a> WATCH k | " WAITS "a< +OK"},
+        {"GETEX", "a> GETEX k EX 9 | " WAITS "a< $-1"},
+        {"with its renewal in a MULTI", "a> MULTI\nGET k\nEXPIRE k 9\nEXEC | " TWO_QUEUED SHED
+                                        "-> get k... | <- none | a< *2 $-1 :0"},
+        {"with its renewal behind it", "a> GET k\nEXPIRE k 9 | " WAITS "a< $-1 :0"},
+        {"or before it", "a> EXPIREAT k 9000000000\nGET k | " WAITS "a< :0 $-1"},
+        {"a write behind it is refused",
+         "a> GET k\nDEL k | " WAITS "a< $-1 -TRYAGAIN the cluster is overloaded..."},
+        {"so is a MULTI that also writes",
+         "a> MULTI\nGET k\nDEL k\nEXEC | " TWO_QUEUED SHED "a" OVERLOADED},
+        {"and a renewal alone", "a> EXPIREAT k 9000000000 | -> get k... | " SHED "a" OVERLOADED},
+        {"writes do not wait behind reads",
+         "busy | a> DEL k | -> get k decided | <- tag 7 none | a< :0"},
+        {"--timeout", "--timeout 3000 | busy | a> GET k | +1020 | a" OVERLOADED},
+        {"--max-wait", "--max-wait 9000 | busy | a> GET k | +1020 | a" OVERLOADED},
+        {"--sentinel", "--sentinel 127.0.0.1:1 | busy | a> GET k | +1020 | a" OVERLOADED},
+    };
+    BATCHER_RIG_RUN (cases);
+}
+
+Test (lanes, new_reads_pass_the_backlog_of_a_burst)
+{
+    static const batcher_case_t cases[] = {
+        {"a new key", "busy | +2000 | a> GET k | +100 | -> get k | <- none | a< $-1"},
+        {"a key that is buried in it",
+         "busy | a> GET k | busy | +2000 | b> GET k | +100 | -> get k | <- none | a< $-1 | b< $-1"},
     };
     BATCHER_RIG_RUN (cases);
 }
@@ -32,7 +79,7 @@ Test (lanes, what_has_begun_and_pipelines_only_wait)
 {
     static const batcher_case_t cases[] = {
         {"a defeated batch",
-         "a> DEL k | -> get k decided | <- tag 7 =5 | -> write k delete if 7 merge | busy | "
+         "a> DEL k | -> get k decided | <- tag 7 =5 | -> write k delete if 7 merge | rush | "
          "<- changed | +2000 | -> turn k ask | <- ok | -> get k decided | <- tag 8 none | "
          "a< :0"},
         {"a pipeline", "busy | " PIPELINE ("GET k") "+2000 | -> get k | <- none | a< $-1 ..."},
@@ -94,8 +141,8 @@ Test (lanes, a_batch_that_the_nodes_shed_rests_and_does_not_merge)
                     "<- overloaded | +19 | +1 | -> get k decided | <- tag 7 =5 | "
                     "-> write k delete if 7 merge | <- ok | a< :1 | merged 0"},
         {"its rests grow, until it is refused",
-         "a> GET k | -> get k | <- overloaded | +300 | -> get k | <- overloaded | +299 | +1 | "
-         "-> get k | <- overloaded | +500 | a" OVERLOADED},
+         "a> DEL k | -> get k decided | <- overloaded | +300 | -> get k decided | <- overloaded | "
+         "+299 | +1 | -> get k decided | <- overloaded | +500 | a" OVERLOADED},
         {"a pipeline goes on for ten time-outs",
          PIPELINE ("GET k") "-> get k | <- overloaded | +9000 | -> get k | <- overloaded | "
                             "+22000 | -> get k | <- overloaded | a" OVERLOADED},
@@ -219,7 +266,7 @@ Test (lanes, commands_on_all_keys_wait_through_a_silence)
         {"a lazy renewal",
          "--lazy-renewal k | silence | a> EXPIRE k 900 | -> get k | " AGAIN "<- none | a< :0"},
         {"in the queue",
-         "stuck | silence | a> GET k | +3100 | +25000 | -> get k | <- =v | a< $1 v"},
+         "jam | silence | a> DEL k | +3100 | +25000 | -> get k... | <- tag 7 none | a< :0"},
         {"the rest of a pipeline does not wait for another 30 s",
          "silence | a> GET k\nPING\nGET j | -> get k | +30000 | <- silent timeout | "
          "a< -TRYAGAIN ... +PONG -TRYAGAIN ..."},
@@ -245,7 +292,7 @@ Test (lanes, commands_on_all_keys_wait_for_slow_nodes)
          "a> INCR k | " INCREMENTS "+3000 | <- late slow unknown | -> resend 3000 | +1000 | "
          "<- changed | -> turn k ask | <- ok | " INCREMENTS "<- ok | a< :6"},
         {"a later overload is refused",
-         "a> GET k | -> get k | " STALLS "-> get k | <- =v | a< $1 v | +2100 | busy | a> GET k | "
+         "a> GET k | -> get k | " STALLS "-> get k | <- =v | a< $1 v | +2100 | rush | a> DEL k | "
          "+990 | +30 | a" OVERLOADED},
         {"--timeout", "--timeout 3000 | a> GET k | -> get k | +3000 | <- late slow timeout | "
                       "a< -TRYAGAIN ..."},
@@ -265,7 +312,7 @@ Test (lanes, an_option_or_an_answer_keeps_the_time_out)
         {"nodes that begin to refuse connections",
          GETS_IN_SILENCE AGAIN "<- no_node | a< -TRYAGAIN ..."},
         {"an overload after the silence",
-         HAS_RETURNED "+10 | busy | a> GET k | +990 | +300 | a" OVERLOADED},
+         HAS_RETURNED "+10 | rush | a> DEL k | +990 | +300 | a" OVERLOADED},
     };
     BATCHER_RIG_RUN (cases);
 }
@@ -300,7 +347,7 @@ Test (lanes, no_command_waits_through_a_silence_without_its_client)
 {
     static const batcher_case_t cases[] = {
         {"a read", GETS_IN_SILENCE "a leaves | " SILENT_3_S "connections 0"},
-        {"a queued read", "stuck | silence | a> GET k | a leaves | +3500 | connections 60"},
+        {"a queued read", "stuck | silence | a> GET k | stuck | a leaves | +3500 | connections 60"},
         {"a lock", "silence | a> SETNX k 1 | -> get k decided | " SILENT_3_S
                    "-> get k decided | a leaves | <- tag 7 none | +10 | connections 0"},
         {"a write in doubt",

@@ -123,6 +123,29 @@ Test (fair_queue, patient_requests_have_their_own_flows_and_the_newest_pass_in_a
     cr_expect_eq (fair_queue_next (&s_queue, NULL, 6000), &reads[0]);
 }
 
+/*  Begins the next request, and returns its number. */
+static long s_serve (uint64_t now_ms)
+{
+    fair_entry_t *entry = fair_queue_next (&s_queue, NULL, now_ms);
+    fair_queue_remove (entry);
+    fair_queue_open (&s_queue, entry);
+    return entry - s_entries;
+}
+
+Test (fair_queue, a_two_ended_flow_serves_both_ends_of_a_long_backlog)
+{
+    s_begin ();
+    for (; s_count < 20; s_count++) {
+        s_entries[s_count] = (fair_entry_t){.patient = true, .two_ended = true};
+        fair_queue_add (&s_queue, &s_entries[s_count]);
+    }
+    cr_expect (s_serve (1500) == 0 && s_serve (1500) == 1, "a short one keeps its order");
+    cr_expect (s_serve (1501) == 2 && s_serve (1501) == 19);
+    fair_queue_note_overload (s_entries[0].flow, 8500);
+    cr_expect (s_serve (9000) == 18 && s_serve (9000) == 17, "clients give up");
+    cr_expect (s_serve (9001) == 3 && s_serve (9001) == 16, "but those of the oldest do not");
+}
+
 Test (fair_queue, patient_reads_yield_to_the_writes_of_their_user)
 {
     s_begin ();
