@@ -344,10 +344,19 @@ static bool s_ends_with_values (const batch_t *self)
     return self->read.context.size > 0 && seen.lifetime.ends_ms != self->read.ends;
 }
 
+/*  Returns true if a change is of a client that has given up, even if a later SET replaces it. */
+static bool s_has_abandoned_change (const batch_t *self)
+{
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
+        if (job->changed && lanes_is_abandoned (job))
+            return true;
+    return false;
+}
+
 void batch_write_begin (batch_t *self)
 {
     batcher_t *batcher = self->queue->batcher;
-    if (batch_request_is_abandoned (self)) { /* The next batch drops that job, even in this pass. */
+    if (s_has_abandoned_change (self)) { /* The next batch drops that job, even in this pass. */
         for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
             lanes_check_client_again (job);
         batch_put_back (self);
