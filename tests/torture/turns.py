@@ -185,8 +185,6 @@ class Dice(random.Random):
     @staticmethod
     def is_stated(model, operation, given):
         field = given.get("name", given.get("field", OWN))
-        if (operation == "INCRBYFLOAT" or given.get("expiry") == ("KEEPTTL",)) and model.kept_end(OWN) != model.last_end(model.find()):
-            return False  # A counter or a field outlives the value, so the key has two times that might be kept.
         if "INCRBY" in operation:
             return all(map(is_number, model.values(field)))
         # The edge case `A plain put beside a conditional write` has many exceptions.

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_field_ttl.py - a Redis write to a hash does not take over the `ttl` that a native client has given to a field."""
+"""test_field_ttl.py - a Redis write neither spreads nor drops the `ttl` that a native client has given to a value."""
 import harness
 from cluster import ClusterCase, ask
 from redis_gateway import RedisGateway
@@ -23,6 +23,21 @@ class FieldTtl(ClusterCase):
                 left = ask(node, op="ttl", key=key, field=field)
                 self.assertEqual(left["status"], "ok", key)
                 self.assertGreater(left.get("ttl_ms", 1000 * HOUR), 1000 * SOON, key)
+
+    def test_a_value_keeps_its_ttl_if_a_counter_or_a_field_outlives_it(self):
+        node = self.cluster[0]
+        value, counter, field = {"op": "put", "value": b"100", "ttl": HOUR}, {"op": "add", "amount": 1}, {"op": "put", "field": b"f", "value": b"1"}
+        writes = ("SET", 7, "KEEPTTL"), ("INCRBYFLOAT", 0.5), ("APPEND", 0), ("SETRANGE", 0, 2)
+        cases = [((value, counter), write) for write in writes] + [((field, value), writes[0]), ((value, field), writes[0])]
+        for options in (), ("--relaxed", "*"):
+            wire = RedisGateway(self, [node], *options).connect()
+            for changes, (verb, *rest) in cases:
+                key = self.new_key()
+                for change in changes:
+                    self.assertEqual(ask(node, key=key, **change)["status"], "ok")
+                self.assertEqual(wire("TTL", key), -1)
+                wire(verb, key, *rest)
+                self.assertIn(wire("TTL", key), range(HOUR - 600, HOUR + 1), (options, changes, verb))
 
 
 if __name__ == "__main__":
