@@ -68,6 +68,35 @@ Test (lookup, a_renewal_of_a_missing_key_waits_for_no_home)
     rig_close (&rig);
 }
 
+/*  Two owners have a value that expires in `left_ms`, and its renewal demands 3 s. */
+static void s_renew_expiring (rig_t *rig, uint64_t left_ms)
+{
+    s_open (rig);
+    request_t request = rig_about ("expire");
+    GIVE (request, &request, ttl, 600);
+    GIVE (request, &request, min_left_ms, 3000);
+    rig_ask (rig, &request);
+    dot_t made = {.actor = 10, .counter = 1};
+    sibling_t value = {
+        .dot = made, .value = bytes_text ("anna"), .ends = rig->drive.wall_ms + left_ms};
+    object_t state = {.context = {.vv = {&made, 1}}, .siblings = {&value, 1}};
+    cr_assert_eq (rig_asked (rig, MESSAGE_read), NODE (1) | NODE (2));
+    rig_found (rig, 1, object_encode (&state));
+    rig_found (rig, 2, object_encode (&state));
+}
+
+Test (lookup, a_renewal_is_refused_if_the_key_has_less_time_left_than_it_demands)
+{
+    rig_t rig;
+    s_renew_expiring (&rig, 2900);
+    cr_assert_eq (rig_asked (&rig, MESSAGE_mint), 0);
+    rig_failure (&rig, "changed");
+    rig_close (&rig);
+    s_renew_expiring (&rig, 3100);
+    cr_assert_neq (rig_asked (&rig, MESSAGE_mint), 0);
+    rig_close (&rig);
+}
+
 /*  Begins a strict put without a context. */
 static void s_begin_blind (rig_t *rig)
 {
