@@ -16,8 +16,8 @@ from redis_gateway import RedisGateway
 PARTITIONS = 32
 FIELD = {"op": "put", "field": b"milk", "value": b"2"}
 WRITES = {"set": {"value": b"anna", "ttl": 3600}, "update": {"value": b"a"}, "overwrite": {"changes": [FIELD]}, "add": {"amount": 2}}
-CREATING = (("SET", "anna", "EX", 3600), ("HSET", "milk", 2), ("SADD", "milk"))
-COUNTING = (("INCRBY", 2), ("HINCRBY", "milk", 2), ("ZINCRBY", 2, "milk"))
+CREATING = (("SET", "anna", "EX", 3600), ("HSET", "milk", 2))
+COUNTING = (("SADD", "milk"), ("INCRBY", 2), ("HINCRBY", "milk", 2), ("ZINCRBY", 2, "milk"))
 
 
 class Writeable(ClusterCase):

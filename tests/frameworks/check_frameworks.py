@@ -350,6 +350,18 @@ class Frameworks(Applications):
         self.contend("limits.php", 'php -q -S "$HOST:$PORT"', "/limit/throttle", "/limit/login", "/lock/add", "/lock/laravel",
                      "/lock/tags", "/lock/symfony", "/lock/session")
 
+    def test_tags_in_an_outage(self):
+        """With two of five nodes dead, Laravel's tags need the option that the guide names."""
+        cluster = self.new_cluster(5, partitions=16)
+        cluster.start()
+        cluster.kill(cluster[3:])
+        cluster.wait_ready()
+        named = re.search(r"\| Laravel [\d.]+: tags \|.*?`(--relaxed .*?)`", read("../../docs/redis/redis-libraries.md"))[1]
+        for options, replies in ([], {b"3", b"TRYAGAIN"}), (shlex.split(named), {b"3"}):
+            gateway = RedisGateway(self, cluster.live(), *options, merges=True)
+            address = self.launch(gateway, cluster.nodes, "limits.php", 'php -q -S "$HOST:$PORT"')
+            self.assertEqual({fetch("http://%s:%d/cache/tagged/%d-%d" % (*address, len(options), number)) for number in range(30)}, replies)
+
     def test_what_the_guide_lists_as_refused(self):
         cluster = self.new_cluster(1, partitions=4)
         cluster.start()

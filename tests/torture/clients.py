@@ -129,7 +129,8 @@ class Redis(real_redis.Wire):
     @staticmethod
     def answer(operation, given, kind, content):
         if kind == "-":
-            words = ["UNKNOWN"] if is_decided(given) else ["UNKNOWN", "ERR"] if operation == "add" else ["ERR"]  # A relaxed count has ERR.
+            counts = operation == "add" or (operation == "remove" and given.get("field") is not None)
+            words = ["UNKNOWN"] if is_decided(given) else ["UNKNOWN", "ERR"] if counts else ["ERR"]  # A relaxed count or claim has ERR.
             text, unknown = content.decode(), tuple(word + " the outcome is unknown" for word in words)
             return {"message": text, "status": "refused" if text.startswith("TRYAGAIN") else
                     "unknown" if text.startswith(unknown) else "error"}

@@ -21,6 +21,7 @@ SCRIPTS = {
     "hit": "local n = redis.call('INCR', KEYS[1]) if n == 1 then redis.call('EXPIRE', KEYS[1], ARGV[1]) end return n"}
 READS = {"GET", "EXISTS", "EXPIRE", "SMEMBERS", "SISMEMBER", "HGET", "HGETALL", "ZCARD", "ZRANGE", "PEXPIRETIME"}  # EXPIRE outlasts a round
 CONDITIONS = {"NX", "XX", "GETDEL", "GETSET", "HSETNX", "EVAL", "WATCHED", "GT", "ZPOPMAX", "ZCARD", "0.25"}  # ZCARD comes only beside a write
+CLAIMS = {"SADD", "SREM", "HDEL", "ZREM"}
 ALWAYS_WRITE = {"INCR", "GETSET", "HSET", "HINCRBY", "ZINCRBY"}
 RANKING = ("ZRANGE", "0", "-1", "WITHSCORES")
 
@@ -155,7 +156,7 @@ def has_written(command, reply):
 
 def has_condition(command):
     """Such a command never merges."""
-    return any(map(has_condition, command[1:])) if command[0] == "MULTI" else not CONDITIONS.isdisjoint(command)
+    return any(map(has_condition, command[1:])) if command[0] == "MULTI" else not (CONDITIONS | CLAIMS).isdisjoint(command)
 
 
 def on_the_wire(command, key, epoch_ms):

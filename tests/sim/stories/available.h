@@ -14,7 +14,7 @@ typedef enum {
     AVAILABLE_SET,     /* a plain SET */
     AVAILABLE_WRITE,   /* any other write without a condition */
     AVAILABLE_READ,    /* a Redis read */
-    AVAILABLE_COUNT,   /* a Redis increment, which needs a majority too */
+    AVAILABLE_COUNT,   /* a Redis increment or SADD, which needs a majority too */
     AVAILABLE_MAJORITY /* a delete, a renewal or a condition */
 } available_row_t;
 

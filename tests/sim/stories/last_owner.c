@@ -64,7 +64,8 @@ static void s_try (sim_t *sim, const node_t *site, available_row_t row, const ch
         available_check_command (sim, site, row, sim->last_owner->command, sim->last_owner->reply);
 }
 
-/*  Tries each row of the table on new keys, and then on relaxed ones. */
+/*  Tries each row of the table on new keys, and then on relaxed ones. A cart that is a set stays
+ *  writeable only there. */
 static void s_visit (sim_t *sim, const node_t *site)
 {
     static const struct {
@@ -72,7 +73,7 @@ static void s_visit (sim_t *sim, const node_t *site)
         const char *verb, *rest;
     } commands[] = {
         {AVAILABLE_SET, "SET", " anna EX 3600"}, {AVAILABLE_WRITE, "HSET", " milk 2"},
-        {AVAILABLE_WRITE, "SADD", " milk"},      {AVAILABLE_COUNT, "INCR", ""},
+        {AVAILABLE_COUNT, "SADD", " milk"},      {AVAILABLE_COUNT, "INCR", ""},
         {AVAILABLE_COUNT, "ZINCRBY", " 2 tea"},  {AVAILABLE_READ, "GET", ""},
         {AVAILABLE_READ, "HGETALL", ""},         {AVAILABLE_MAJORITY, "DEL", ""},
         {AVAILABLE_MAJORITY, "EXPIRE", " 60"},   {AVAILABLE_MAJORITY, "SETNX", " anna"},

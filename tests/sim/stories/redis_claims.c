@@ -16,21 +16,32 @@
 typedef enum { HEALTHY, JUST_CUT, NOTICED, HEALED, PHASES_COUNT } phase_t;
 
 /*  In a round, each gateway gets each kind of claim from a client of its own. */
-enum { INCR, HINCRBY, ZINCRBY, DEL, GET_DEL, HSET, KINDS_COUNT };
+enum { INCR, HINCRBY, ZINCRBY, DEL, GET_DEL, SADD, SREM, HDEL, ZREM, TRIM, HSET, KINDS_COUNT };
 #define COUNTERS_COUNT DEL
 #define CLIENTS_COUNT (GATEWAYS_MAX_COUNT * KINDS_COUNT)
+#define WRITER CLIENTS_COUNT /* These two clients make no claims. */
+#define RENEWER (CLIENTS_COUNT + 1)
+#define RACES_COUNT 10u
 static_assert (PHASES_COUNT <= 10 / ROUNDS_COUNT, "a round has one digit, and a number one bit");
 
 /*  The key of a code ends in the number of its round, for which `#` stands. */
 static const struct {
     const char *name, *lines;
+    bool merges;      /* It is served on both sides of a cut. */
+    const char *fill; /* makes the key, with a second item that keeps it in being */
 } s_kinds[] = {
     [INCR] = {"INCR", "INCR order\n"},
     [HINCRBY] = {"HINCRBY", "HINCRBY stock tea 1\n"},
     [ZINCRBY] = {"ZINCRBY", "ZINCRBY sold 1 tea\n"},
-    [DEL] = {"DEL", "DEL code-#\n"},
+    [DEL] = {"DEL", "DEL code-#\n", .merges = true},
     [GET_DEL] = {"MULTI GET DEL", "MULTI\nGET voucher-#\nDEL voucher-#\nEXEC\n"},
-    [HSET] = {"HSET", "HSET cart tea #\n"},
+    [SADD] = {"SADD", "SADD paid #\n"},
+    [SREM] = {"SREM", "SREM seats #\n", .fill = "SADD seats other #\n"},
+    [HDEL] = {"HDEL", "HDEL gifts #\n", .fill = "HSET gifts other 1 # 1\n"},
+    [ZREM] = {"ZREM", "ZREM due #\n", .fill = "ZADD due 99 other # #\n"},
+    [TRIM] = {"ZREMRANGEBYSCORE", "ZREMRANGEBYSCORE jobs # #\n", .merges = true,
+              .fill = "ZADD jobs 99 other # #\n"},
+    [HSET] = {"HSET", "HSET cart tea #\n", .merges = true},
 };
 
 typedef struct redis_claims {
@@ -42,6 +53,7 @@ typedef struct redis_claims {
     uint64_t given[COUNTERS_COUNT];  /* a bit for each number */
     int64_t counted[COUNTERS_COUNT]; /* increments that may have taken effect */
     unsigned redeemed[KINDS_COUNT];  /* in this round */
+    int64_t shown;                   /* the last reply to RENEWER */
     unsigned served[PHASES_COUNT], refused[PHASES_COUNT]; /* increments */
 } redis_claims_t;
 
@@ -72,6 +84,8 @@ static void s_listen (sim_t *sim, const gateway_news_t *news)
         return;
     self->awaited--;
     bool fails = news->reply.data[0] == '-';
+    if (news->client == RENEWER)
+        self->shown = redis_model_read (news->reply).numbers[0];
     unsigned side = self->side >> news->client / KINDS_COUNT & 1;
     self->deleted[side] += kind == DEL && !fails;
     if (news->client >= CLIENTS_COUNT)
@@ -80,7 +94,7 @@ static void s_listen (sim_t *sim, const gateway_news_t *news)
         s_take_number (sim, kind, news->reply);
     else if (kind == DEL && bytes_begin (news->reply, bytes_text ("-TRYAGAIN " PRIOR_READ_DOUBT)))
         self->doubted[side]++;
-    else if (fails && kind != GET_DEL && self->phase == NOTICED)
+    else if (fails && s_kinds[kind].merges && self->phase == NOTICED)
         sim_fail (sim, "available", "in a cut, %s gets %.*s", s_kinds[kind].name,
                   (int) news->reply.size - 2, (const char *) news->reply.data);
     else if (!fails && kind != HSET && redis_model_read (news->reply).numbers[0] == 1 &&
@@ -93,6 +107,17 @@ static void s_await (sim_t *sim)
     SCENE_AWAIT (sim, REPLY_S, sim->redis_claims->awaited == 0, "each command has its reply");
 }
 
+/*  Sends the lines with the round's digit in place of each `#`. */
+static void s_send (sim_t *sim, uint32_t gateway, uint32_t client, const char *text, unsigned round)
+{
+    char lines[96];
+    snprintf (lines, sizeof lines, "%s", text);
+    for (char *mark; (mark = strchr (lines, '#'));)
+        *mark = (char) ('0' + round);
+    sim->redis_claims->awaited++;
+    gateways_send_pipeline (sim, gateway, client, bytes_text (lines));
+}
+
 /* ---- the acts ---- */
 
 /*  Plain SETs give the codes no revision, so only the rule for DEL makes them decided. The first
@@ -100,11 +125,31 @@ static void s_await (sim_t *sim)
 static void s_write_keys (sim_t *sim)
 {
     for (unsigned round = 0; round < PHASES_COUNT * ROUNDS_COUNT && !sim->failed; round++) {
-        sim->redis_claims->awaited++;
-        gateways_send (sim, 0, CLIENTS_COUNT, "MSET code-%u 1 voucher-%u 1 order 0", round, round);
+        s_send (sim, 0, WRITER, "MSET code-# 1 voucher-# 1 order 0\n", round);
         s_await (sim);
+        for (unsigned kind = 0; kind < KINDS_COUNT && !sim->failed; kind++) {
+            if (s_kinds[kind].fill)
+                s_send (sim, 0, WRITER, s_kinds[kind].fill, round);
+            s_await (sim);
+        }
     }
     scene_pass (sim, 2);
+}
+
+/*  A GETEX that shows the old value has come before the SET, whose value then never expires. */
+static void s_race_renewal (sim_t *sim, unsigned round)
+{
+    s_send (sim, 0, WRITER, "SET plan-# 1 EX 600\n", round);
+    s_await (sim);
+    s_send (sim, 1 + round % 3, RENEWER, "GETEX plan-# EX 900\n", round);
+    s_send (sim, 0, WRITER, "SET plan-# 2\n", round);
+    s_await (sim);
+    bool renewed_old = sim->redis_claims->shown == 1;
+    s_send (sim, 0, RENEWER, "TTL plan-#\n", round);
+    s_await (sim);
+    if (renewed_old && sim->redis_claims->shown != -1)
+        sim_fail (sim, "one-redis", "GETEX shows the old value of plan-%u, and renews the new one",
+                  round);
 }
 
 /*  Returns true if the side has a single owner, which cannot say that a key is missing. */
@@ -142,17 +187,13 @@ static void s_check_deletes (sim_t *sim)
 static void s_play_round (sim_t *sim)
 {
     redis_claims_t *self = sim->redis_claims;
-    self->redeemed[DEL] = self->redeemed[GET_DEL] = 0;
+    memset (self->redeemed, 0, sizeof self->redeemed);
     self->deleted[0] = self->deleted[1] = self->doubted[0] = self->doubted[1] = 0;
     uint32_t first = (uint32_t) rng_below (&self->rng, CLIENTS_COUNT);
     for (uint32_t i = 0; i < CLIENTS_COUNT; i++) {
         uint32_t client = (first + i) % CLIENTS_COUNT;
-        char lines[96];
-        snprintf (lines, sizeof lines, "%s", s_kinds[client % KINDS_COUNT].lines);
-        for (char *mark; (mark = strchr (lines, '#'));)
-            *mark = (char) ('0' + self->round);
-        self->awaited++;
-        gateways_send_pipeline (sim, client / KINDS_COUNT, client, bytes_text (lines));
+        s_send (sim, client / KINDS_COUNT, client, s_kinds[client % KINDS_COUNT].lines,
+                self->round);
     }
     s_await (sim);
     for (unsigned kind = 0; kind < COUNTERS_COUNT; kind++)
@@ -160,9 +201,9 @@ static void s_play_round (sim_t *sim)
             sim_fail (sim, "given-once", "%s counts a refused increment", s_kinds[kind].name);
     if (self->phase == NOTICED)
         s_check_deletes (sim);
-    if (self->phase == HEALTHY || self->phase == HEALED)
-        scene_reach (sim, self->redeemed[DEL] == 1 && self->redeemed[GET_DEL] == 1,
-                     "one client redeems each code");
+    for (unsigned kind = DEL; kind < HSET; kind++)
+        if (self->phase == HEALTHY || self->phase == HEALED)
+            scene_reach (sim, self->redeemed[kind] == 1, "one client redeems each code");
     self->round++;
 }
 
@@ -184,6 +225,8 @@ static void s_play (sim_t *sim, unsigned side)
     gateways_start_given (sim, GATEWAYS_MAX_COUNT, (uint32_t[]){1, 2, 4, 8}, "", s_listen);
     scene_pass (sim, 2);
     s_write_keys (sim);
+    for (unsigned i = 0; i < RACES_COUNT && sim->plan.regions_count == 0 && !sim->failed; i++)
+        s_race_renewal (sim, i);
     for (; self.phase < PHASES_COUNT && !sim->failed; self.phase++) {
         if (self.phase == JUST_CUT || self.phase == HEALED)
             s_cut (sim, side, self.phase == JUST_CUT ? UINT64_MAX / 2 : sim->now_us);

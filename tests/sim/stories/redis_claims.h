@@ -3,9 +3,11 @@
  *  has healed. Checkers:
  *
  *  - `given-once`: no two increments of a key get the same number, and no code is redeemed twice,
- *    be it by DEL or by MULTI GET DEL. An increment that gets TRYAGAIN does not count.
- *  - `available`: once the cut is noticed, a DEL succeeds on both sides, and so does an HSET. But a
- *    side with one owner refuses a further DEL of that key, which is missing there by then.
+ *    be it by DEL, MULTI GET DEL, SADD, SREM, HDEL, ZREM or ZREMRANGEBYSCORE. An increment that
+ *    gets TRYAGAIN does not count.
+ *  - `available`: once the cut is noticed, DEL, HSET and ZREMRANGEBYSCORE succeed on both sides.
+ *    But a side with one owner refuses a further DEL of that key, which is missing there by then.
+ *  - `one-redis`: without regions, a GETEX beside a SET renews only the value that it shows.
  */
 #ifndef CARTWHEEL_SIM_REDIS_CLAIMS_H
 #define CARTWHEEL_SIM_REDIS_CLAIMS_H

@@ -78,6 +78,61 @@ Test (batcher, other_commands_need_no_decision)
     BATCHER_RIG_RUN (cases);
 }
 
+#define NO_MAJORITY " | -> get k decided | <- unavailable | "
+#define ADVICE "a< -TRYAGAIN ...carts, tags...--relaxed..."
+
+Test (batcher, a_claim_has_one_winner)
+{
+    static const batcher_case_t cases[] = {
+        {"SADD", "a> SADD k m" NO_MAJORITY ADVICE},
+        {"SREM", "a> SREM k m" NO_MAJORITY ADVICE},
+        {"HDEL", "a> HDEL k f" NO_MAJORITY ADVICE},
+        {"ZREM", "a> ZREM k m" NO_MAJORITY ADVICE},
+        {"in a MULTI", "a> MULTI\nHSET k g 1\nHDEL k f\nEXEC | -> get k decided | "
+                       "a< +OK +QUEUED +QUEUED | <- unavailable | " ADVICE},
+        {"with regions", "regions | a> HDEL k f | -> get k decided | <- tag 7 f=1 g=2 | "
+                         "-> write k delete f if 7 merge | <- ok | a< :1"},
+        {"a relaxed key merges", "--relaxed k | a> HDEL k f | -> get k sloppy | <- f=1 g=2 | "
+                                 "-> write k delete f sloppy | <- ok | a< :1"},
+        {"a trim that merges counts nothing",
+         "a> ZREMRANGEBYSCORE k 1 1" NO_MAJORITY "-> get k sloppy | <- ^a=1 ^b=2 | "
+         "-> write k delete ^a sloppy | <- ok | a< :0 | merged 1"},
+    };
+    BATCHER_RIG_RUN (cases);
+}
+
+#define RENEWS_DECIDED(ms) \
+    "-> get k decided | <- tag 7 =5 @500 | -> write k for " #ms " if 7 merge | "
+
+Test (batcher, a_write_that_may_race_is_decided_within_its_region)
+{
+    static const batcher_case_t cases[] = {
+        {"GETEX", "a> GETEX k EX 9 | " RENEWS_DECIDED (9000) "<- ok | a< $1 5"},
+        {"a lazy GETEX that is stored",
+         "--lazy-renewal k | a> GETEX k EX 900 | -> get k | <- =5 | " RENEWS_DECIDED (
+             900000) "<- ok | a< $1 5"},
+        {"an EXPIRE of a key that is about to expire",
+         "a> EXPIRE k 9 | -> expire k for 9000 | <- changed | -> get k | <- =5 @500 "
+         "| " RENEWS_DECIDED (9000) "<- ok | a< :1"},
+        {"an EXPIRE that lets it expire soon",
+         "a> PEXPIRE k 5 | " RENEWS_DECIDED (5) "<- ok | a< :1"},
+        {"a SET of a key that is about to expire",
+         "a> SET k v | -> get k | <- =5 @2999 | -> get k decided | <- tag 7 =5 @2998 | "
+         "-> write k delete, put v persist if 7 merge | <- ok | a< +OK"},
+        {"but not of one with more time", "a> SET k v | -> get k | <- =5 @3000 | "
+                                          "-> write k delete, put v persist | <- ok | a< +OK"},
+        {"nor of a missing one", "a> SET k v PX 5 | -> get k | <- none | "
+                                 "-> write k delete, put v for 5 | <- ok | a< +OK"},
+        {"without a majority, it merges",
+         "a> GETEX k EX 9" NO_MAJORITY "-> get k sloppy | <- =5 | -> expire k for 9000 sloppy | "
+         "<- ok | a< $1 5 | merged 1"},
+        {"so it does with regions, also after a decided write",
+         "regions | a> GETEX k EX 9 | -> get k | <- tag 7 =5 @500 | -> expire k for 9000 | <- ok | "
+         "a< $1 5 | merged 0"},
+    };
+    BATCHER_RIG_RUN (cases);
+}
+
 #define EXACT "--relaxed * --exact k | regions | "
 
 Test (batcher, each_command_on_an_exact_key_is_decided)
@@ -243,8 +298,12 @@ Test (batcher, a_lost_connection_repeats_no_effect)
         {"a field", HSET_K "<- unknown | a< -ERR the outcome is unknown: (unknown) | merged 0"},
         {"a claim, and another that its batch has answered with 0",
          "a> ZREM k job\nZREM k job | -> get k decided | <- tag 7 ^job=1 ^next=2 | "
-         "-> write k delete ^job if 7 merge | <- unknown | -> get k decided | "
-         "a< -ERR the outcome is unknown: (unknown) | <- tag 9 ^next=2 | a< :0 | merged 0"},
+         "-> write k delete ^job if 7 merge | <- unknown | "
+         "a< -UNKNOWN the outcome is unknown: (unknown) -TRYAGAIN ... | merged 0"},
+        {"a delete, and another that its batch has answered with 0",
+         "a> DEL k\nDEL k | -> get k decided | <- tag 7 =5 | "
+         "-> write k delete if 7 merge | <- unknown | -> get k decided | "
+         "a< -ERR the outcome is unknown: (unknown) | <- tag 9 none | a< :0 | merged 0"},
         {"a SET in a decided batch",
          "a> SET k 1\nINCR k | -> get k decided | <- tag 7 | -> write k ... if 7 merge | "
          "<- unknown | a< -ERR the outcome is unknown... -UNKNOWN the outcome is unknown..."},

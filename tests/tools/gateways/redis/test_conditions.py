@@ -196,7 +196,7 @@ class Conditions(ClusterCase):
 
 
 class Minority(ClusterCase):
-    def test_only_conditions_and_increments_need_a_majority(self):
+    def test_only_conditions_increments_and_claims_need_a_majority(self):
         cluster = self.new_cluster(3, engine="memory", partitions=4)
         cluster.start()
         wire = RedisGateway(self, [cluster[2]], "--r", "1", "--w", "1", "--relaxed", "r", "--timeout", "5000",
@@ -205,8 +205,8 @@ class Minority(ClusterCase):
         cluster.kill(cluster.nodes[:2])
         for node in cluster.nodes[:2]:
             cluster.wait_down(node, seconds=SECONDS)
-        replies = wire.pipeline([["SADD", "s", 1], ["EVAL", INCREMENT, 1, "k"], ["INCR", "k"], ["SETNX", "r", 1], ["WATCH", "r"]])
-        self.assertEqual([text[:8] if kind == "-" else text for kind, text in replies], [1, b"TRYAGAIN", b"TRYAGAIN", 1, b"TRYAGAIN"])
+        replies = wire.pipeline([["HSET", "h", 1, 1], ["SADD", "s", 1], ["EVAL", INCREMENT, 1, "k"], ["INCR", "k"], ["SETNX", "r", 1], ["WATCH", "r"]])
+        self.assertEqual([text[:8] if kind == "-" else text for kind, text in replies], [1, b"TRYAGAIN", b"TRYAGAIN", b"TRYAGAIN", 1, b"TRYAGAIN"])
         self.assertNotRegex(str(replies), "`|region|try again")
         self.assertEqual(run(wire, "MULTI; SET r 2; EXEC"), ("*", None))
 

@@ -15,7 +15,7 @@ Test (doubtful_read, an_owner_suffices_for_a_write_that_creates)
         {"HSET",
          "a> HSET k f v" READ ("doubtful") "-> write k put ... sloppy | <- ok | a< :1 | merged 1"},
         {"INCR", RELAXED ("INCR k", "doubtful") "-> write k add 1 sloppy | <- ok | a< :1"},
-        {"SADD", "a> SADD k m" READ ("doubtful") "-> write k put ... | <- ok | a< :1"},
+        {"SADD", RELAXED ("SADD k m", "doubtful") "-> write k put ... | <- ok | a< :1"},
         {"ZINCRBY", RELAXED ("ZINCRBY k 2 m", "doubtful") "-> write k add ... | <- ok | a< $1 2"},
         {"with an expiry time",
          MULTI ("HSET k f v\nEXPIRE k 60 NX\nTTL k") "<- doubtful | -> write k put ... | <- ok | "
@@ -61,7 +61,8 @@ Test (doubtful_read, deletes_and_renewals_need_r_owners)
 {
     static const batcher_case_t cases[] = {
         {"DEL", "a> DEL k" READ ("likely") AGAIN},
-        {"HDEL", "a> HDEL k f" READ ("likely") AGAIN},
+        {"HDEL", RELAXED ("HDEL k f", "doubtful") AGAIN},
+        {"a trim", "a> ZREMRANGEBYRANK k 0 1" READ ("likely") AGAIN},
         {"EXPIREAT", "a> EXPIREAT k 99999999999" READ ("likely") AGAIN},
         {"GETEX", "a> GETEX k EX 60" READ ("likely") AGAIN},
         {"PERSIST", "a> PERSIST k" READ ("likely") AGAIN},
@@ -70,7 +71,7 @@ Test (doubtful_read, deletes_and_renewals_need_r_owners)
         {"in a batch with reads",
          "a> GET k\nDEL k\nEXISTS k" READ ("likely") "a< $-1 -TRYAGAIN ... :0 | merged 2"},
         {"a MULTI that deletes first", MULTI ("DEL k\nHSET k f v") "<- likely | " AGAIN},
-        {"or last", MULTI ("HSET k f v\nHDEL k g") "<- likely | " AGAIN},
+        {"or last", MULTI ("HSET k f v\nDEL k") "<- likely | " AGAIN},
         {"or by an expiry time", MULTI ("HSET k f v\nEXPIRE k 0") "<- likely | " AGAIN},
         {"a MULTI that renews first", MULTI ("EXPIRE k 9\nHSET k f v") "<- likely | " AGAIN},
     };

@@ -55,6 +55,8 @@ class OneRedis(ClusterCase):
                 ("SET % a", "APPEND % b", "SET % c", "GET %", [(2, b"OK", b"c"), (2, b"OK", b"cb")]),
                 ("SET % a", "EXPIRE % 0", "UNLINK %", "GET %", [(1, 0, None), (0, 1, None)]),
                 ("SET % a", "EXPIRE % 900 NX", "EXPIRE % 900 NX", "GET %", [(1, 0, b"a"), (0, 1, b"a")]),
+                ("SET % a EX 900", "GETEX % EX 800", "SET % b", "MULTI;GET %;PERSIST %;EXEC",
+                 [(b"a", b"OK", [b"b", 0]), (b"b", b"OK", [b"b", 1])]),
                 ("DEL %", "SADD % a", "SADD % a", "SCARD %", [(1, 0, 1), (0, 1, 1)]),
                 ("HSET % a 1", "HINCRBY % a 1", "HSET % a 7", "HGET % a", [(2, 0, b"7"), (8, 0, b"8")]),
                 ("HSET % a 1", "HDEL % a", "HDEL % a", "EXISTS %", [(1, 0, 0), (0, 1, 0)])):
@@ -94,13 +96,20 @@ class OneRedis(ClusterCase):
         wait_for(lambda: requests(tap, "SET k 1;EXPIRE k 900") == ["expire strict"], "the cluster's settings")
         for lines, expected in (
                 ("GET k", READ), ("SET k 1", PLAIN), ("SETEX k 900 1", PLAIN), ("MSET k 1", PLAIN),
-                ("GETEX k EX 800", ["get strict", "expire strict"]), ("MULTI;SET k 1;EXPIRE k 900;GET k;EXEC", PLAIN),
+                ("GETEX k EX 800", DECIDED), ("MULTI;SET k 1;EXPIRE k 900;GET k;EXEC", PLAIN),
                 ("MULTI;GET k;EXPIRE k 700;EXEC", DECIDED),
                 ("SET k 1 KEEPTTL", DECIDED), ("PERSIST k", DECIDED), ("INCR k", DECIDED), ("DEL k", DECIDED),
                 ("DEL k", DECIDED[:1]), ("MULTI;GET k;SET k 1;EXEC", DECIDED), ("EXPIREAT k 1", READ + DECIDED),
                 ("HSET k a 1", DECIDED), ("WATCH k;MULTI;DEL k;EXEC", [DECIDED[0], "write if_unchanged strict"]),
                 ("SADD loose a", ["get", "write"]), ("DEL loose", ["get", "write"])):
             self.assertEqual(requests(tap, lines), expected, lines)
+
+    def test_a_write_to_a_key_that_is_about_to_expire_is_decided(self):
+        tap = TappedGateway(self, self.cluster[0])
+        wait_for(lambda: requests(tap, "SET soon 1;EXPIRE soon 900") == ["expire strict"], "the cluster's settings")
+        for line, expected in (("PEXPIRE soon 2900", DECIDED), ("EXPIRE soon 900", ["expire strict"] + READ + DECIDED),
+                               ("SET soon 2 PX 2900", READ + DECIDED), ("SET soon 3", READ + DECIDED), ("SET soon 4", PLAIN)):
+            self.assertEqual(requests(tap, line), expected, line)
 
     def test_a_key_that_expires_between_read_and_write_is_not_torn(self):
         tap = TappedGateway(self, self.cluster[0], "--timeout", "30000")
@@ -155,9 +164,10 @@ class SecondTry(ClusterCase):
         cluster.wait_equal([b"k"])
         cluster.kill(cluster.nodes[1:])
         for lines in ("INCR k", "DECRBY k 2", "HINCRBY h a 1", "ZINCRBY z 1 a", "ZADD z INCR 1 a", "MULTI;INCR k;EXPIRE k 9;EXEC",
-                      "MULTI;GET k;DEL k;EXEC", "MULTI;GETEX k EX 900;SET k 7;EXEC"):
-            self.assertRegex(wire.pipeline(commands(lines))[-1][1], b"^TRYAGAIN .*--relaxed", lines)
-        lines = "GET k;SET k 5;EXPIRE k 900;GET k;DEL k k;SADD k a;MULTI;SADD k b;UNLINK k;EXEC;EXISTS k"
+                      "MULTI;GET k;DEL k;EXEC", "MULTI;GETEX k EX 900;SET k 7;EXEC",
+                      "SADD s a", "SREM s a", "HDEL h a", "ZREM z a", "MULTI;SADD s a;EXPIRE s 9;EXEC"):
+            self.assertRegex(wire.pipeline(commands(lines))[-1][1], b"^TRYAGAIN .*carts, tags.*--relaxed.* no lock or claim$", lines)
+        lines = "GET k;SET k 5;EXPIRE k 900;GETEX k EX 800;DEL k k;HSET k a 1;MULTI;HSET k b 1;UNLINK k;EXEC;EXISTS k"
         self.assertEqual([wire(*command) for command in commands(lines)], [b"1", b"OK", 1, b"5", 0, 1, b"OK", b"QUEUED", b"QUEUED", [1, 0], 0])
         self.assertEqual((wire("INCR", "loose"), refusing("INCR", "loose")), (1, 2))
         for line in "SET k 1", "GET k", "INCR k", "DEL k":
@@ -166,7 +176,7 @@ class SecondTry(ClusterCase):
         self.assertEqual(gateway.figure("merged_commands"), 8)
         said = gateway.stop()
         self.assertRegex(said, r"^cartwheel: 1 increment .*--relaxed.*\ncartwheel: 1 command merged, .*\n"
-                               r"cartwheel: 7 commands merged, .*\ncartwheel: 7 increments .*--relaxed.*\n$")
+                               r"cartwheel: 7 commands merged, .*\ncartwheel: 12 increments .*--relaxed.*\n$")
         self.assertEqual(said.count("("), said.count(")"), said)
 
     def test_a_set_of_unknown_outcome_is_sent_again_as_it_was(self):
@@ -183,7 +193,7 @@ class SecondTry(ClusterCase):
         requests(tap, "SET token t EX 900;ZADD due 1 job")
         tap.answers = lambda request: "unknown" if "if_unchanged" in request else None
         for line in "INCR once", "DEL token", "PERSIST token", "HSET late a 1", "ZREM due job":
-            with self.assertRaisesRegex(AssertionError, ("UNKNOWN" if "INCR" in line else "ERR") + " the outcome is unknown"):
+            with self.assertRaisesRegex(AssertionError, ("UNKNOWN" if line.startswith(("INCR", "ZREM")) else "ERR") + " the outcome is unknown"):
                 tap(line)
             self.assertEqual({shown(request) for request in tap.requests}, set(DECIDED), line)
 
@@ -193,16 +203,16 @@ class SecondTry(ClusterCase):
         for status, tap.refusal in ("changed", {}), ("unavailable", {"late": True}):
             tap.answers = lambda request, status=status: status if "if_unchanged" in request else None
             with self.assertRaisesRegex(AssertionError, "TRYAGAIN|outcome is unknown"):  # A busy machine may miss the time-out.
-                tap("SADD busy 1")
+                tap("HSET busy a 1")
         self.assertEqual(tap.gateway.figure("merged_commands"), 0)
 
 
 class Regions(ClusterCase):
-    def test_only_increments_deletes_and_keys_with_a_revision_wait_for_the_other_region(self):
+    def test_only_increments_claims_deletes_and_keys_with_a_revision_wait_for_the_other_region(self):
         cluster = self.new_cluster(1, engine="memory", partitions=4, settings={"node/region": "eu"})
         cluster.start()
         one = TappedGateway(self, cluster[0])
-        wait_for(lambda: requests(one, "SADD alone%d a" % self.rng.getrandbits(60)) == DECIDED, "a decision in a single region")
+        wait_for(lambda: requests(one, "HSET alone%d a 1" % self.rng.getrandbits(60)) == DECIDED, "a decision in a single region")
         far = cluster.add(settings={"node/region": "us"})
         cluster.set_seeds()
         far.start()
@@ -211,22 +221,26 @@ class Regions(ClusterCase):
         for node in cluster.nodes:
             wait_for(lambda node=node: (status := ask(node, 1, op="status")) and not status["steps"] and
                      [one["n"] for one in status["regions"]] == [1, 1], "the replicas of us", 60)
-        tap, local = TappedGateway(self, cluster[0]), ["get strict", "write"]
+        tap, local = TappedGateway(self, cluster[0], "--relaxed", "cart"), ["get strict", "write"]
         for lines, expected in (("HSET a f 1", local), ("MULTI;HSET a g 1;EXPIRE a 900;TTL a;EXEC", local), ("DEL none", READ),
                                 ("DEL a", READ + DECIDED), ("HSET a f 1", READ + DECIDED), ("INCR n", DECIDED),
                                 ("SETNX b 1", DECIDED), ("GET b", READ), ("SET b 2", PLAIN), ("INCR b", DECIDED),
+                                ("GETEX b EX 900", READ + ["expire strict"]), ("PERSIST b;SADD s a", DECIDED),
+                                ("HSET h f 1;HDEL h f", DECIDED), ("HSET cart tea 1 milk 2;HDEL cart tea", ["get", "write"]),
                                 ("SET c 1;MULTI;GET c;DEL c;EXEC", DECIDED)):
             self.assertEqual(requests(tap, lines), expected, lines)
         each = TappedGateway(self, cluster[0], "--quorum", "each")
-        self.assertEqual(requests(each, "SADD d a"), DECIDED)
+        self.assertEqual(requests(each, "HSET d a 1"), DECIDED)
 
-        gateway = wait_for(lambda: "stay local and merge" in (new := RedisGateway(self, [cluster[0]], merges=True)).greeting and new,
+        gateway = wait_for(lambda: "stay local and merge" in (new := RedisGateway(self, [cluster[0]], "--relaxed", "cart", merges=True)).greeting and new,
                            "a gateway that learns of the regions at its start", SECONDS)
         wire = gateway.connect()
         far.kill()
         cluster.wait_down(far)
-        self.assertEqual((wire("SADD", "e", "a"), wire("GET", "b"), gateway.figure("merged_commands")), (1, b"3", 0))
-        self.assertRegex(wire.pipeline([("INCR", "n")])[0][1], b"^TRYAGAIN .*--relaxed")
+        self.assertEqual((wire("HSET", "e", "a", 1), wire("GET", "b"), gateway.figure("merged_commands")), (1, b"3", 0))
+        for command in ("INCR", "n"), ("HDEL", "e", "a"):
+            self.assertRegex(wire.pipeline([command])[0][1], b"^TRYAGAIN .*--relaxed")
+        self.assertEqual((wire("HSET", "cart", "salt", 3), wire("HDEL", "cart", "milk"), wire("HKEYS", "cart")), (1, 1, [b"salt"]))
         self.assertEqual((wire("DEL", "b", "e"), wire("EXISTS", "b", "e"), gateway.figure("merged_commands")), (0, 0, 1))
 
     def test_relaxed_keys_with_one_owner(self):
@@ -242,6 +256,21 @@ class Regions(ClusterCase):
                                ("EVAL return(redis.call('INCR',KEYS[1])+redis.call('DEL',KEYS[1])) 1 d", 2), ("EXISTS a b c d", 1)):
             self.assertEqual(wire(*command.split()), reply, command)
         self.assertIn("TRYAGAIN", str(wire.pipeline([("DEL", "session")])))
+
+    def test_a_relaxed_cart_stays_writeable_with_two_of_five_nodes_dead(self):
+        cluster = self.new_cluster(5, partitions=16, engine="memory")
+        cluster.start()
+        wire = RedisGateway(self, cluster.nodes, "--relaxed", "cart:*", "--w", "3", merges=True).connect()
+        carts, seats = (["%s:%d" % (kind, number) for number in range(40)] for kind in ("cart", "seats"))
+        for key in carts + seats:
+            wire("HSET", key, "tea", 1, "milk", 2)
+        cluster.kill(cluster[3:])
+        cluster.wait_ready()
+        wire = RedisGateway(self, cluster.live(), "--relaxed", "cart:*", merges=True).connect()
+        for key in carts:
+            self.assertEqual((wire("HDEL", key, "tea"), wire("HSET", key, "salt", 3), wire("HKEYS", key)), (1, 1, [b"milk", b"salt"]), key)
+        claims = {(reply[:8] if kind == "-" else reply, wire("HLEN", key)) for key in seats for kind, reply in wire.pipeline([("HDEL", key, "tea")])}
+        self.assertEqual(claims, {(1, 1), (b"TRYAGAIN", 2)})
 
 
 if __name__ == "__main__":

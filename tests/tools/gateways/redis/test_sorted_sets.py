@@ -46,11 +46,11 @@ class Apart(ClusterCase):
             side = gateway.connect()
             counting = RedisGateway(self, [node], "--r", "1", "--w", "1", "--timeout", "5000", "--relaxed", "best").connect()
             wait_for(lambda: run(side, "ZCARD best")[0] == ":", "the node to serve alone")
-            for line in "ZADD plain 1 tea", "ZREM plain tea":
-                self.assertEqual(run(side, line), (":", 1), line)
+            for line, reply in ("ZADD plain 1 tea", 1), ("ZREMRANGEBYSCORE plain 1 1", 0), ("ZCARD plain", 0):
+                self.assertEqual(run(side, line), (":", reply), line)
             for line in lines.split(";"):
                 self.assertNotEqual(run(counting, line)[0], "-", line)
-            for line in ("ZINCRBY % 1 tea", "ZADD % INCR 1 tea", "ZINCRBY % 0.5 tea", "ZADD % INCR 1e16 tea", "ZADD % GT 99 tea", "ZADD % NX 1 new", "ZPOPMAX %",
+            for line in ("ZINCRBY % 1 tea", "ZADD % INCR 1 tea", "ZINCRBY % 0.5 tea", "ZADD % INCR 1e16 tea", "ZADD % GT 99 tea", "ZADD % NX 1 new", "ZPOPMAX %", "ZREM % tea",
                          "MULTI;ZCARD %;ZADD % 1 new;EXEC", "MULTI;ZRANGE % 0 -1;DEL %;EXEC"):
                 self.assertRegex(run(side, line.replace("%", "best"))[1], b"^TRYAGAIN", line)
                 self.assertNotEqual(run(side, line.replace("%", "loose"))[0], "-", line)

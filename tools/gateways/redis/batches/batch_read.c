@@ -32,6 +32,7 @@ static void s_read_decided (batch_t *self)
     batch_put_back (self);
     batch_clear_read (self);
     self->method = METHOD_DECIDED;
+    self->fast_path = FAST_PATH_NONE;
     self->reads_details = false;
     ordering_recall_outage (self);
     s_read (self);
@@ -113,7 +114,7 @@ static run_result_t s_classify_run (const batch_t *self, bool finished)
         return RUN_TOO_LONG;
     if (doubtful_read_check (self))
         return RUN_IN_DOUBT;
-    if (self->fast_path == FAST_PATH_NONE && ordering_wants_decision (self))
+    if (ordering_wants_decision (self))
         return RUN_NEEDS_DECISION;
     if (self->read.narrow && self->copy.edited && self->copy.wiped)
         return RUN_NEEDS_ALL_ITEMS;

@@ -47,7 +47,7 @@ void fallback_log_tend (fallback_log_t *self, uint64_t merged, uint64_t now_ms)
                      count, count == 1 ? "" : "s", self->merges.why);
     count = s_take_due (&self->refusals, self->refused, now_ms);
     if (count > 0)
-        command_say ("%" PRIu64 " increment%s or transaction%s got TRYAGAIN: %s; see `cartwheel "
+        command_say ("%" PRIu64 " increment%s or claim%s got TRYAGAIN: %s; see `cartwheel "
                      "status`; " FALLBACK_LOG_REMEDY,
                      count, count == 1 ? "" : "s", count == 1 ? "" : "s", self->refusals.why);
 }

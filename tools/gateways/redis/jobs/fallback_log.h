@@ -1,5 +1,5 @@
 /*  fallback_log.h - logs the commands that have lacked a majority or a decision: those that have
- *  merged, and the increments that were refused.
+ *  merged, and the increments and claims that were refused.
  *
  *  The replies of the first look like all others, and libraries hide errors. So the operator has to
  *  learn of both from the gateway. The first one of each kind is logged at once. After that, one
@@ -10,9 +10,9 @@
 
 #include <stdint.h>
 
-#define FALLBACK_LOG_REMEDY                                                                  \
-    "to let tallies, limits and carts go on counting without a majority, start the gateway " \
-    "with --relaxed GLOB for their keys"
+#define FALLBACK_LOG_REMEDY                                                                 \
+    "to keep carts, tags and tallies writeable without a majority, start the gateway with " \
+    "--relaxed GLOB for their keys; let it match no lock or claim"
 
 typedef struct {
     uint64_t logged; /* commands */
