@@ -292,8 +292,8 @@ static void s_on_write_reply (order_t *order)
         batch_clear_request (self);
         self->request = fast_path_make_check (queue);
         batch_request_send (self, CW_GET, s_on_check_reply);
-    } else if (missed && order->job.in_doubt)
-        s_repeat_after_store (self);
+    } else if ((missed && order->job.in_doubt) || (self->completes && status != CW_OK))
+        s_repeat_after_store (self); /* A node of 0.14.0 refuses `completes`. */
     else if (missed)
         s_repeat_with_read (self);
     else if (status == CW_OK)
