@@ -175,6 +175,7 @@ static void s_check_base (sim_t *sim, const node_t *node, const char *base)
 {
     request_t get = {0};
     GIVE (request, &get, newest, true);
+    GIVE (request, &get, overrules, true); /* so that the value and the count stand apart */
     const get_reply_t *seen = scene_ask (sim, node, OP_GET, get);
     s_check (sim, "tally", seen, scene_shows (seen, base) ? 1 : 0);
 }

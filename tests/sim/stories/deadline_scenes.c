@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "actors/replica/replica_state.h"
 #include "simulator/gateway_link.h"
 #include "simulator/gateways.h"
 #include "simulator/names.h"
@@ -221,6 +222,10 @@ static void s_play_abandoned (sim_t *sim)
     scene_pass (sim, 4);
     if (!bytes_equal (gateways_ask (sim, 0, "GET burst-page"), bytes_text ("$1\r\nn\r\n")))
         sim_fail (sim, "past-until", "a large put that was given up replaces a later one");
+    /* A home that knows the resend stores nothing, but it may have forgotten that. */
+    for (size_t i = 0; i < NODES_COUNT; i++)
+        if (((const replica_t *) sim->nodes[i].actors[ROLE_REPLICA].core)->recent_writes.known > 0)
+            sim_fail (sim, "past-until", "a large put that was given up reaches its home");
     gateways_stop (sim);
 }
 
