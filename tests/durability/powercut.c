@@ -107,9 +107,10 @@ static void s_soil (watched_t *file, off_t from, off_t to)
     size_t end = ((size_t) to + BLOCK_BYTES - 1) / BLOCK_BYTES;
     if (end > file->blocks) {
         size_t blocks = end + end / 2;
-        file->dirty = realloc (file->dirty, blocks);
-        if (!file->dirty)
+        void *grown = realloc (file->dirty, blocks);
+        if (!grown)
             s_die ("memory");
+        file->dirty = grown;
         memset (file->dirty + file->blocks, 0, blocks - file->blocks);
         file->blocks = blocks;
     }

@@ -30,12 +30,12 @@ static const struct {
     bool merges;      /* It is served on both sides of a cut. */
     const char *fill; /* makes the key, with a second item that keeps it in being */
 } s_kinds[] = {
-    [INCR] = {"INCR", "INCR order\n"},
-    [HINCRBY] = {"HINCRBY", "HINCRBY stock tea 1\n"},
-    [ZINCRBY] = {"ZINCRBY", "ZINCRBY sold 1 tea\n"},
+    [INCR] = {"INCR", "INCR order\n", .merges = false},
+    [HINCRBY] = {"HINCRBY", "HINCRBY stock tea 1\n", .merges = false},
+    [ZINCRBY] = {"ZINCRBY", "ZINCRBY sold 1 tea\n", .merges = false},
     [DEL] = {"DEL", "DEL code-#\n", .merges = true},
-    [GET_DEL] = {"MULTI GET DEL", "MULTI\nGET voucher-#\nDEL voucher-#\nEXEC\n"},
-    [SADD] = {"SADD", "SADD paid #\n"},
+    [GET_DEL] = {"MULTI GET DEL", "MULTI\nGET voucher-#\nDEL voucher-#\nEXEC\n", .merges = false},
+    [SADD] = {"SADD", "SADD paid #\n", .merges = false},
     [SREM] = {"SREM", "SREM seats #\n", .fill = "SADD seats other #\n"},
     [HDEL] = {"HDEL", "HDEL gifts #\n", .fill = "HSET gifts other 1 # 1\n"},
     [ZREM] = {"ZREM", "ZREM due #\n", .fill = "ZADD due 99 other # #\n"},

@@ -132,6 +132,12 @@ static long s_serve (uint64_t now_ms)
     return entry - s_entries;
 }
 
+static void s_expect_served (uint64_t now_ms, long first, long second, const char *why)
+{
+    cr_expect_eq (s_serve (now_ms), first, "%s", why);
+    cr_expect_eq (s_serve (now_ms), second, "%s", why);
+}
+
 Test (fair_queue, a_two_ended_flow_serves_both_ends_of_a_long_backlog)
 {
     s_begin ();
@@ -139,11 +145,11 @@ Test (fair_queue, a_two_ended_flow_serves_both_ends_of_a_long_backlog)
         s_entries[s_count] = (fair_entry_t){.patient = true, .two_ended = true};
         fair_queue_add (&s_queue, &s_entries[s_count]);
     }
-    cr_expect (s_serve (1500) == 0 && s_serve (1500) == 1, "a short one keeps its order");
-    cr_expect (s_serve (1501) == 2 && s_serve (1501) == 19);
+    s_expect_served (1500, 0, 1, "a short one keeps its order");
+    s_expect_served (1501, 2, 19, "a long one is served at both ends");
     fair_queue_note_overload (s_entries[0].flow, 8500);
-    cr_expect (s_serve (9000) == 18 && s_serve (9000) == 17, "clients give up");
-    cr_expect (s_serve (9001) == 3 && s_serve (9001) == 16, "but those of the oldest do not");
+    s_expect_served (9000, 18, 17, "clients give up");
+    s_expect_served (9001, 3, 16, "but those of the oldest do not");
 }
 
 Test (fair_queue, patient_reads_yield_to_the_writes_of_their_user)
