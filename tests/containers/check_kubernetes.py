@@ -525,7 +525,9 @@ def lost_zone():
     for number, zone in enumerate("abca", 1):
         run("kubectl label node h%d topology.kubernetes.io/zone=%s" % (number, zone))
     try:
-        run('helm install zoned "$chart" --wait --timeout 10m --set "image=$image,nodes=4,zones=true"')
+        # The lab's Kubernetes gives pods their zones by a feature gate, of which the chart cannot know.
+        run("""cp -r "$chart" zoned; sed -i 's/"<1.35-0"/"<1.34-0"/' zoned/templates/checks.yaml
+               helm install zoned ./zoned --wait --timeout 10m --set "image=$image,nodes=4,zones=true" """)
         healthy(4, name)
         hosts = {pod: field("pod/" + pod, ".spec.nodeName") for pod in ("%s-%d" % (name, number) for number in range(4))}
         lost = [pod for pod, host in hosts.items() if host in ("h1", "h4")]
@@ -534,8 +536,7 @@ def lost_zone():
         for pod in lost:
             run(section("A lost volume"), pod=pod)
         run("kubectl uncordon h1 h4")
-        for pod in lost:
-            until("kubectl exec %s -- cartwheel status | grep 'an empty data folder waits on %s'" % (survivor, pod))
+        until("kubectl exec %s -- cartwheel status | grep 'an empty data folder waits on %s:'" % (survivor, ", ".join(lost)))
         refusal = attempt("kubectl exec %s -- cartwheel remove %s" % (survivor, lost[0]))
         assert refusal.returncode != 0 and lost[1] in refusal.stderr, refusal
         run(section("Two lost volumes"), survivor=survivor, pod=lost[0])
