@@ -6,6 +6,7 @@
 
 #include "client/many.h"
 #include "client/short.h"
+#include "core/bytes_map.h"
 #include "messages/memory.h"
 #include "seen.h"
 #include "siblings_body.h"
@@ -38,6 +39,7 @@ static bool s_is_over (const tagged_call_t *item)
 typedef struct {
     cw_call_t calls[TAGGED_CALL_COUNT];
     size_t count, room_bytes, answer_bytes;
+    size_t round; /* of its items */
 } batch_t;
 
 /*  Replies come in any order, and their sizes are not known before. So this follows each one. */
@@ -65,7 +67,7 @@ static void s_carry_out (cw_client_t *client, tagged_call_t *items, size_t count
     size_t due = 0;
     for (tagged_call_t *item = items; item < items + count; item++) {
         replace_t *replace = s_is_over (item) ? &item->replace : NULL;
-        if (item->input.refusal || item->changed ||
+        if (item->input.refusal || item->changed || item->round != batch->round ||
             phase != (replace ? replace->phase : REPLACE_HELD))
             continue;
         item->replace.holds = phase == REPLACE_READING;
@@ -87,6 +89,23 @@ static void s_carry_out (cw_client_t *client, tagged_call_t *items, size_t count
         chosen[i]->changed =
             chosen[i]->replace.phase == REPLACE_UNMET || calls[i].status == CW_CHANGED;
     }
+}
+
+/*  Decided writes of one key would defeat each other, so each gets a round of its own. Returns the
+ *  last round. */
+static size_t s_assign_rounds (tagged_call_t *items, size_t count)
+{
+    size_t last = 0;
+    bytes_map_t keys;
+    bytes_map_init (&keys, count);
+    for (tagged_call_t *item = items; item < items + count; item++) {
+        bytes_t key = bytes_view (item->call.key.data, item->call.key.size);
+        bool decides = s_is_over (item) && item->replace.method != REPLACE_MERGES;
+        item->round = decides ? (*bytes_map_add (&keys, key, 0))++ : 0;
+        last = item->round > last ? item->round : last;
+    }
+    bytes_map_clear (&keys);
+    return last;
 }
 
 void tagged_call_run (cw_client_t *client, tagged_call_t *items, size_t count, size_t room_bytes,
@@ -111,8 +130,10 @@ void tagged_call_run (cw_client_t *client, tagged_call_t *items, size_t count, s
         replace_init (&item->replace, &item->call, &item->with);
     }
     batch_t batch = {.room_bytes = room_bytes, .answer_bytes = answer_bytes};
-    s_carry_out (client, items, count, &batch, REPLACE_READING);
-    s_carry_out (client, items, count, &batch, REPLACE_HELD);
+    for (size_t last = s_assign_rounds (items, count); batch.round <= last; batch.round++) {
+        s_carry_out (client, items, count, &batch, REPLACE_READING);
+        s_carry_out (client, items, count, &batch, REPLACE_HELD);
+    }
     for (tagged_call_t *item = items; item < items + count; item++)
         if (item->call.result.stale) {
             item->call.status = CW_UNAVAILABLE;

@@ -18,6 +18,7 @@ typedef struct {
     cw_fields_t fields; /* of a get with all fields */
     input_t input;      /* if it is refused, the call is not run */
     tag_t tag;
+    size_t round;    /* Internal: so many decided writes of its key run before it. */
     bool changed;    /* the tag is incomplete, and the key has changed since */
     char *why;       /* of the last request, if it failed; owned */
     reason_t reason; /* of the last request, if it failed */

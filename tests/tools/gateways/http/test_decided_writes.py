@@ -5,7 +5,7 @@ import itertools
 import json
 
 import harness
-from cluster import ClusterCase
+from cluster import ClusterCase, ask
 from http_gateway import JSON, Gateway
 
 RACES = 12
@@ -48,6 +48,18 @@ class WithMajority(Case):
                 stored, deleted = self.race(("PUT", path, "anna, with a cart", {"If-Match": "*", **named}), logout)
                 self.assertIn((stored, deleted), itertools.product((204, 412), (200, 204)))
                 self.expect(404, "GET", path)
+
+    def test_the_deletes_of_a_batch_do_not_defeat_each_other(self):
+        names = ["f%d" % number for number in range(100)]
+        calls = [{"op": "put", "key": "cart", "field": name} for name in names]
+        self.gateways[0].ask("POST", "/keys", json.dumps(calls), Content_Type="application/json")
+        refused = self.refused_conditions()
+        text = self.gateways[0].ask("POST", "/keys", json.dumps([{**call, "op": "delete"} for call in calls]), Content_Type="application/json")[2]
+        self.assertEqual(json.loads(text), [{"status": "ok"}] * len(names))
+        self.assertEqual(self.refused_conditions(), refused)
+
+    def refused_conditions(self):
+        return sum(ask(node, op="stats")["errors"].get("changed", 0) for node in self.cluster)
 
     def test_one_of_two_deletes_finds_the_key(self):
         self.connect()
