@@ -231,9 +231,26 @@ static bool s_is_field (const listings_t *self, bytes_t name)
     return key_copy_find (self->key, name) || key_copy_find (self->before, name);
 }
 
-/*  Returns true if the text is a field's name, or begins with one, as `name=value` does. */
+/*  Returns true if a field's name stands between two quotes of the text. */
+static bool s_quotes_field (const listings_t *self, bytes_t text)
+{
+    for (size_t i = 0, start = 0; i < text.size; i++) {
+        if (text.data[i] != '"')
+            continue;
+        if (start > 0 && s_is_field (self, bytes_view (text.data + start, i - start)))
+            return true;
+        start = i + 1;
+    }
+    return false;
+}
+
+/*  Returns true if the text is a field's name, begins with one as `name=value` does, or is JSON
+ *  that has one. */
 static bool s_names_field (const listings_t *self, bytes_t text)
 {
+    if (text.size > 0 && (text.data[0] == '{' || text.data[0] == '[') &&
+        s_quotes_field (self, text))
+        return true;
     size_t separators = 0;
     for (size_t i = 1; i < MIN (text.size, LIMIT_FIELD_BYTES) && separators < SEPARATORS_COUNT; i++)
         if (!isalnum (text.data[i]) && (separators++, s_is_field (self, bytes_view (text.data, i))))
