@@ -81,7 +81,15 @@ def rewritten_field_keeps_its_ttl(found):
             any(one.get("values") or "count" in one for one in before[-1:]) and not right[step.key]["values"])
 
 
-MENDS = (increment_stays_one, readers_get_the_sum, rewritten_field_keeps_its_ttl)
+def repeated_put_acts_once(found):
+    """A put that repeated the put_id of a replaced value was stored a second time."""
+    step = found.steps[-1]
+    before = [result[step.key] for result in found.right[:-1] if step.key in result]
+    return ("put_id" in step.given and before[-1:] == [found.right[-1][step.key]] and
+            any(one.key == step.key and one.given.get("put_id") == step.given["put_id"] for one in found.steps[:-1]))
+
+
+MENDS = (increment_stays_one, readers_get_the_sum, rewritten_field_keeps_its_ttl, repeated_put_acts_once)
 
 
 def mend_of(found):
