@@ -83,13 +83,21 @@ def rewritten_field_keeps_its_ttl(found):
 
 def repeated_put_acts_once(found):
     """A put that repeated the put_id of a replaced value was stored a second time."""
+    def name(one):
+        return (one.key, one.given["put_id"]) if one.way != "redis" and "put_id" in one.given else None
     step = found.steps[-1]
     before = [result[step.key] for result in found.right[:-1] if step.key in result]
-    return ("put_id" in step.given and before[-1:] == [found.right[-1][step.key]] and
-            any(one.key == step.key and one.given.get("put_id") == step.given["put_id"] for one in found.steps[:-1]))
+    return name(step) is not None and name(step) in map(name, found.steps[:-1]) and before[-1:] == [found.right[-1][step.key]]
 
 
-MENDS = (increment_stays_one, readers_get_the_sum, rewritten_field_keeps_its_ttl, repeated_put_acts_once)
+def racing_write_is_decided(found):
+    """An HTTP DELETE, a PUT with `If-Match: *` and a GETEX could race with other writes, and so gave the key no revision."""
+    step, faulty, right = (results[-1] for results in found)
+    return ((step.way == "http" or "GETEX" in step.op) and "has_revision" not in faulty[step.key] and
+            right == {**faulty, step.key: {**faulty[step.key], "has_revision": True}})
+
+
+MENDS = (increment_stays_one, readers_get_the_sum, rewritten_field_keeps_its_ttl, repeated_put_acts_once, racing_write_is_decided)
 
 
 def mend_of(found):
