@@ -306,8 +306,6 @@ bool count_scenes_folded (scenario_t *plan)
 static void s_play_twin (sim_t *sim)
 {
     node_t *node = scene_owner (sim, 0), *fallback = scene_fallback (sim, 0);
-    request_t get = {0};
-    GIVE (request, &get, newest, true);
     scene_cut (sim, fallback, true);
     scene_pass (sim, DOWN_S);
     scene_ask (sim, fallback, OP_PUT, scene_alone (scene_again (scene_value ("100"))));
@@ -319,8 +317,7 @@ static void s_play_twin (sim_t *sim)
     scene_reach (sim, scene_has_hint (fallback), "the earlier twin waits in a hint");
     scene_cut (sim, fallback, false);
     SCENE_AWAIT (sim, 60, !scene_has_hint (fallback), "the hint is delivered");
-    const get_reply_t *seen = scene_ask (sim, node, OP_GET, get);
-    s_check (sim, "tally", seen, scene_shows (seen, "100") ? 1 : 0);
+    s_check_base (sim, node, "100");
 }
 
 bool count_scenes_twin (scenario_t *plan)
