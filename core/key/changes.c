@@ -279,8 +279,8 @@ static bool s_remember (const applying_t *self, const context_t *local, context_
 
 /* ---- what comes ---- */
 
-/*  Gives each put that `keeps` the end of the present values. With `all`, it does so for each put,
- *  and gives the key its end again if that is deleted. */
+/*  Gives each put that `keeps` the end of the present values. With `all`, it does so for each put
+ *  without `persist`, and gives the key its end again if that is deleted. */
 static void s_keep_ends (applying_t *self, const object_t *local, bool all)
 {
     key_expiries_t ends;
@@ -299,7 +299,8 @@ static void s_keep_ends (applying_t *self, const object_t *local, bool all)
     for (step_t *step = self->steps; step < self->steps + self->count; step++)
         if (all ? step->present_ms > 0 || key_ms < UINT64_MAX
                 : step->edit.keeps && (step->present_ms > 0 || step->edit.ends == key_ms))
-            step->edit.ends = step->present_ms < UINT64_MAX ? step->present_ms : 0;
+            step->edit.ends =
+                step->present_ms < UINT64_MAX && !step->edit.persist ? step->present_ms : 0;
     if (all && self->whole && key_ms < UINT64_MAX)
         self->ends = key_ms;
 }

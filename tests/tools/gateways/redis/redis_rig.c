@@ -107,6 +107,8 @@ static void s_note_change (const change_t *change)
         cases_note (" %" PRId64, change->amount);
     if (HAS (change, change, keep_ends))
         cases_note (" keeping %" PRIu64, change->keep_ends - RIG_NOW_MS);
+    if (change->persist)
+        cases_note (" persist");
     if (HAS (change, change, ttl))
         cases_note (" ttl %" PRIu32, change->ttl);
 }

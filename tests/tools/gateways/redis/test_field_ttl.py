@@ -24,6 +24,19 @@ class FieldTtl(ClusterCase):
                 self.assertEqual(left["status"], "ok", key)
                 self.assertGreater(left.get("ttl_ms", 1000 * HOUR), 1000 * SOON, key)
 
+    def test_hset_drops_the_ttl_of_its_field_if_the_key_expires_soon(self):
+        node = self.cluster[0]
+        wire = RedisGateway(self, [node], "--timeout", "60000").connect()
+        for own_ttl in 30, HOUR:  # before the key's expiry time, and hidden by it
+            key = self.new_key()
+            changes = [{"op": "put", "field": b"bonus", "value": b"100", "ttl": own_ttl}, {"op": "put", "field": b"name", "value": b"Ada"}]
+            self.assertEqual(ask(node, op="write", key=key, changes=changes, ttl=50)["status"], "ok")
+            self.assertEqual(wire("HSET", key, "bonus", 7), 0)
+            self.assertIn(wire("TTL", key), range(1, 51))
+            self.assertEqual(wire("PERSIST", key), 1)
+            left = ask(node, op="ttl", key=key, field=b"bonus")
+            self.assertEqual((left["status"], left.get("ttl_ms")), ("ok", None), own_ttl)
+
     def test_a_value_keeps_its_ttl_if_a_counter_or_a_field_outlives_it(self):
         node = self.cluster[0]
         value, counter, field = {"op": "put", "value": b"100", "ttl": HOUR}, {"op": "add", "amount": 1}, {"op": "put", "field": b"f", "value": b"1"}
