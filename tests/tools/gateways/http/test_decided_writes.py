@@ -172,6 +172,28 @@ class WithoutMajority(Case):
         for key in "frozen", "dead", "batch":
             self.expect(404, "GET", "/keys/" + key)
 
+    def test_a_batch_deletes_without_a_majority(self):
+        cluster = self.new_cluster(3, durability="none").start()
+        self.gateways = [self.enterContext(Gateway(cluster[0].client_endpoint, arguments=("--r", "1", "--w", "1", "--timeout", timeout)))
+                         for timeout in ("2000", "600000")]
+        keys = {state: ["%s%d" % (state, number) for number in range(20)] for state in ("frozen", "dead")}
+
+        def delete(state, at):
+            results = self.gateways[at].json("POST", "/keys", [{"op": "delete", "key": key} for key in keys[state]])
+            self.assertEqual(results, [{"status": "ok"}] * len(keys[state]))
+        for key in keys["frozen"] + keys["dead"]:
+            self.expect(201, "PUT", "/keys/%s?w=3&timeout=20000" % key, "anna")
+        for node in cluster.nodes[1:]:
+            node.pause()
+        try:
+            delete("frozen", 0)
+        finally:
+            cluster.kill(cluster.nodes[1:])
+        cluster.wait_ready()
+        delete("dead", 1)  # It does not wait for its time-out.
+        for key in keys["frozen"] + keys["dead"]:
+            self.expect(404, "GET", "/keys/" + key)
+
     def test_a_strict_delete_waits_for_the_clusters_w(self):
         cluster = self.new_cluster(3, durability="none", w=3).start()
         self.gateways = [self.enterContext(Gateway(cluster[0].client_endpoint, arguments=("--strict", *PATIENT)))]
