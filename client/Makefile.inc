@@ -21,6 +21,7 @@ libclient_a_SOURCES = \
 	%D%/sets.c \
 	%D%/short.c %D%/short.h \
 	%D%/single.c %D%/single.h \
+	%D%/spread.c %D%/spread.h \
 	%D%/update.c
 EXTRA_DIST += \
 	%D%/README.md \

@@ -96,8 +96,9 @@ cw_client_t *cw_new_curve (void *zmq_context, const char *endpoints, int timeout
                            size_t nodes_count);
 
 /*  Like cw_new, with a token from `cartwheel user add`. If `endpoints` is NULL, the token names the
- *  nodes. Also returns NULL with EINVAL if the text is no token. If the nodes do not know the
- *  token, or it lacks a right, calls return CW_FORBIDDEN. */
+ *  nodes, and clients spread over those in the region of its first node. Also returns NULL with
+ *  EINVAL if the text is no token. If the nodes do not know the token, or it lacks a right, calls
+ *  return CW_FORBIDDEN. */
 cw_client_t *cw_new_token (const char *token, const char *endpoints, int timeout_ms);
 
 /*  A cluster's arguments for cw_new or cw_new_curve. Free them with cw_cluster_clear. */
@@ -120,6 +121,7 @@ typedef struct {
  *
  *  A token, from $CARTWHEEL_TOKEN or else a line `token = cwu1_...`, replaces all certificates. It
  *  also names nodes, which are used unless the file with the `token` line has `node` lines too.
+ *  Those in the region of its first node come in a random order.
  *
  *  If the file lists all given endpoints, their keys come from it. Returns -1 with an empty cluster
  *  and the cause in `why` (`size` bytes), or 0 with `why` empty or a warning for the user. */

@@ -52,6 +52,7 @@ struct cw_client {
     size_t spares;           /* The last of the given links lead to the spare ports of a token. */
     struct tickets *tickets; /* for increments (counter.h); NULL: none */
     uint64_t *doubtful_put_ids;     /* of writes with an unknown outcome (dispatch.c); NULL: none */
+    bool spreads_later;             /* Its token does not say which nodes are local (spread.h). */
     size_t current;                 /* the node of cw_new that replied last */
     struct direct_routing *routing; /* the ring, for direct routing and owners.h; may be NULL */
     contested_t contested[CONTESTED_COUNT]; /* by the low bits of the keys' hashes */

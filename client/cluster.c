@@ -16,6 +16,7 @@
 #include "messages/secret_text.h"
 #include "messages/text_file.h"
 #include "node_list.h"
+#include "spread.h"
 
 #define LOOPBACK "tcp://127.0.0.1:7101"
 #define FILE_BYTES (1u << 16) /* enough for 256 nodes */
@@ -254,8 +255,9 @@ static void s_choose (cw_cluster_t *cluster, const char *endpoints)
     *cluster = chosen;
 }
 
-int cluster_find (cw_cluster_t *cluster, const char *endpoints, credentials_t *token, char *why,
-                  size_t size)
+/*  Works like cluster_find, but leaves the endpoints NULL if only the token names nodes. */
+static int s_find_listed (cw_cluster_t *cluster, const char *endpoints, credentials_t *token,
+                          char *why, size_t size)
 {
     *cluster = (cw_cluster_t){0};
     *token = (credentials_t){.spare = 0};
@@ -279,9 +281,18 @@ int cluster_find (cw_cluster_t *cluster, const char *endpoints, credentials_t *t
     }
     if (endpoints)
         s_choose (cluster, endpoints);
-    else if (!cluster->endpoints)
-        cluster->endpoints = node_list_complete (*token->nodes ? token->nodes : LOOPBACK);
+    else if (!cluster->endpoints && !*token->nodes)
+        cluster->endpoints = memory_string (LOOPBACK);
     return 0;
+}
+
+int cluster_find (cw_cluster_t *cluster, const char *endpoints, credentials_t *token, char *why,
+                  size_t size)
+{
+    int rc = s_find_listed (cluster, endpoints, token, why, size);
+    if (rc == 0 && !cluster->endpoints)
+        cluster->endpoints = node_list_complete (token->nodes);
+    return rc;
 }
 
 /* ---- tokens ---- */
@@ -312,7 +323,11 @@ void cluster_secure (cw_cluster_t *cluster, const credentials_t *token)
 int cw_find_cluster (cw_cluster_t *cluster, const char *endpoints, char *why, size_t size)
 {
     credentials_t token;
-    int rc = cluster_find (cluster, endpoints, &token, why, size);
+    int rc = s_find_listed (cluster, endpoints, &token, why, size);
+    if (rc == 0 && !cluster->endpoints) {
+        spread_shuffle (&token);
+        cluster->endpoints = node_list_complete (token.nodes);
+    }
     if (rc == 0 && token.own.has_secret_key)
         cluster_secure (cluster, &token);
     return rc;
@@ -336,11 +351,21 @@ cw_client_t *cluster_connect (const char *endpoints, const credentials_t *token,
     return self;
 }
 
+/*  Returns a program's client of the endpoints, or of the token's nodes if they are NULL. */
+static cw_client_t *s_connect_user (credentials_t *token, const char *endpoints, int timeout_ms)
+{
+    spread_shuffle (token);
+    cw_client_t *self = cluster_connect (endpoints ? endpoints : token->nodes, token, timeout_ms);
+    if (self)
+        self->spreads_later = !endpoints && token->local == 0;
+    return self;
+}
+
 cw_client_t *cw_new_token (const char *token, const char *endpoints, int timeout_ms)
 {
     credentials_t parsed;
     if (token && credentials_parse_token (bytes_text (token), &parsed) == 0)
-        return cluster_connect (endpoints ? endpoints : parsed.nodes, &parsed, timeout_ms);
+        return s_connect_user (&parsed, endpoints, timeout_ms);
     errno = EINVAL;
     return NULL;
 }
@@ -348,14 +373,17 @@ cw_client_t *cw_new_token (const char *token, const char *endpoints, int timeout
 cw_client_t *cw_open (int timeout_ms, char *why, size_t size)
 {
     cw_cluster_t cluster;
-    if (cw_find_cluster (&cluster, NULL, why, size))
+    credentials_t token;
+    if (s_find_listed (&cluster, NULL, &token, why, size))
         return NULL;
-    cw_client_t *self = s_connect (&cluster, timeout_ms);
+    cw_client_t *self = token.own.has_secret_key
+                            ? s_connect_user (&token, cluster.endpoints, timeout_ms)
+                            : s_connect (&cluster, timeout_ms);
     if (!self)
         snprintf (why, size,
                   "%s: client endpoints of nodes are needed, such as " LOOPBACK
                   ", and a time-out from 1 to 3600000 ms",
-                  secret_text_hide (cluster.endpoints));
+                  secret_text_hide (cluster.endpoints ? cluster.endpoints : token.nodes));
     cw_cluster_clear (&cluster);
     return self;
 }

@@ -7,8 +7,8 @@
 #include "cartwheel.h"
 #include "messages/credentials.h"
 
-/*  Works like cw_find_cluster, but returns a token in `token` instead of applying its keys.
- *  `token->own.has_secret_key` is true if one was found. */
+/*  Works like cw_find_cluster, but returns a token in `token` instead of applying its keys, and
+ *  keeps the order of its nodes. `token->own.has_secret_key` is true if one was found. */
 int cluster_find (cw_cluster_t *cluster, const char *endpoints, credentials_t *token, char *why,
                   size_t size);
 /*  Gives the cluster the token's keys. If `token->spare` is set, each endpoint is listed a second

@@ -83,7 +83,8 @@
 #define FIELDS_user_token(F, L, R) /* messages/credentials.h */     \
     F (BIN, server, LIMIT_PUBLIC_KEY_BYTES, LIMIT_PUBLIC_KEY_BYTES) \
     F (BIN, secret, LIMIT_PUBLIC_KEY_BYTES, LIMIT_PUBLIC_KEY_BYTES) \
-    L (token_node, nodes, 64)                                       \
-    F (U16, spare, 0, UINT16_MAX)
+    L (token_node, nodes, LIMIT_TOKEN_NODES_COUNT)                  \
+    F (U16, spare, 0, UINT16_MAX)                                   \
+    F (U8, local, 0, LIMIT_TOKEN_NODES_COUNT)
 
 #endif

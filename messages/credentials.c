@@ -156,7 +156,7 @@ int credentials_parse_token (bytes_t text, credentials_t *self)
     if (size == 0 || codec_decode (&user_token_schema, bytes_view (data, size), &token, NULL) != 0)
         return -1;
     bool valid = HAS (user_token, &token, server) && HAS (user_token, &token, secret);
-    *self = (credentials_t){.spare = token.spare};
+    *self = (credentials_t){.spare = token.spare, .local = token.local};
     for (size_t i = 0; valid && i < token.nodes.count; i++) {
         bytes_t node = token.nodes.items[i].endpoint, host;
         uint16_t port;

@@ -40,6 +40,7 @@ typedef struct {
     uint8_t server[LIMIT_PUBLIC_KEY_BYTES];
     char nodes[TOKEN_CHARS]; /* endpoints, separated by spaces */
     uint16_t spare;          /* the offset of each endpoint's spare port; 0: none is tried */
+    uint8_t local;           /* So many of the first nodes share a region; 0: not said. */
 } credentials_t;
 
 void credentials_new_secret (char text[SECRET_CHARS + 1]);

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { parseToken, refuseMisplaced, withSpares } from "./token.js";
+import { parseToken, refuseMisplaced, shuffled, withSpares } from "./token.js";
 
 const LOOPBACK = "tcp://127.0.0.1:7101";
 const LINE = /^\s*([\w-]+)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^#]*?))\s*(?:#.*)?$/;
@@ -109,7 +109,7 @@ function findCluster (given, token, env) {
   return path ? read(path) : { endpoints, token: token ?? savedToken(env) };
 }
 
-/*  Returns { given, own, keys } for the constructor's arguments. */
+/*  Returns { given, own, keys, spreadsLater } for the constructor's arguments. */
 export function nodesOf (endpoints, options, env = process.env) {
   const certified = options.certificate || options.serverKeys?.length > 0;
   if (certified && options.token) throw new TypeError("token: it cannot be combined with certificate or serverKeys");
@@ -118,17 +118,18 @@ export function nodesOf (endpoints, options, env = process.env) {
   refuseMisplaced({ endpoints: found.endpoints, certificate, serverKeys });
   const user = token === null ? null : parseToken(token);
   const named = found.endpoints.length > 0 || endpoints !== undefined;
-  const given = named ? found.endpoints.flatMap(complete) : user?.nodes.length ? user.nodes : [LOOPBACK];
+  const given = named ? found.endpoints.flatMap(complete) : user?.nodes.length ? shuffled(user) : [LOOPBACK];
   if (given.length === 0 || !given.every((one) => typeof one === "string" && one.includes("://"))) {
     throw new TypeError(`a client needs the client endpoints of nodes, such as tcp://127.0.0.1:7101; got ${given}`);
   }
   if (user) {
     const all = withSpares(given, user.spare);
-    return { given: all, own: { secretKey: user.secret, sparePorts: all.length - given.length }, keys: all.map(() => user.server) };
+    const own = { secretKey: user.secret, sparePorts: all.length - given.length };
+    return { given: all, own, keys: all.map(() => user.server), spreadsLater: !named && user.local === 0 };
   }
   if (serverKeys.length !== (certificate ? given.length : 0)) {
     throw new TypeError("with CURVE a client needs its own certificate, and in serverKeys one of each node, in order");
   }
   const own = certificate && { publicKey: readPublic(certificate), secretKey: readSecret(certificate) };
-  return { given, own, keys: serverKeys.map(readPublic) };
+  return { given, own, keys: serverKeys.map(readPublic), spreadsLater: false };
 }

@@ -274,8 +274,8 @@ export class Client {
    *    Leave it off behind a load balancer or a firewall.
    *  - `discovery`: learns the other members, and uses them for keys while all `endpoints` fail.
    *    It is on, unless $CARTWHEEL_DISCOVERY is `off`.
-   *  - `token`: from `cartwheel user add`; it also names nodes. The default is $CARTWHEEL_TOKEN,
-   *    else the token in the cluster file.
+   *  - `token`: from `cartwheel user add`; it also names nodes, over which clients without
+   *    endpoints spread. The default is $CARTWHEEL_TOKEN, else the token in the cluster file.
    *  - `certificate`: for nodes with `security/curve`, the client's certificate file, with its
    *    secret key beside it. A node does not reply to an unknown client.
    *  - `serverKeys`: the nodes' public certificate files, one for each endpoint.

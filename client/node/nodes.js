@@ -4,6 +4,7 @@
  *  serves any key, so a client stays with the given node that replied last. With direct routing (Dynamo
  *  6.4), a call starts at a connected and healthy home of its key. No call waits for the ring or the members.
  */
+import { randomInt } from "node:crypto";
 import { createXXHash3 } from "hash-wasm";
 import { Name } from "./address.js";
 import { ClusterCheck } from "./cluster_check.js";
@@ -75,6 +76,7 @@ export class Nodes {
   pace = FIRST_PACE; // as in timeouts.js
   members = new Map(); // the links to the other nodes, by endpoint, the best first
   closed = false;
+  spreadsLater = false; // The given nodes are a token's, which does not say which of them are local.
   #current;
   #serving = null; // the learned member that has served last, if no given node has since
   #discovery;
@@ -297,6 +299,7 @@ export class Nodes {
     const { members, node } = status;
     const itself = link.role === "given" ? members.find((one) => one?.name === node) : null; // It may have another address.
     if (this.members.size === 0) this.#region = itself?.region ?? "";
+    if (link === this.given[0] && itself) this.#spread(members, itself.region);
     this.#learnAt += Math.max(members.length * LEARN_MEMBER_MS - LEARN_MS, 0);
     this.#hasOutsider = this.clusterCheck.addresses.length > 1 &&
       this.clusterCheck.addresses.some(({ endpoint }) => members.every((one) => one?.client !== endpoint));
@@ -304,6 +307,17 @@ export class Nodes {
     const rows = preferred(members, this.#region).filter((one) => one !== itself).sort((a, b) => isIdle(a) - isIdle(b))
       .map((one) => ({ endpoint: one.client, key: keyOf(one), region: one.region ?? "" }));
     this.#setMembers(this.#usable(rows).slice(0, MEMBERS).sort((a, b) => this.#isRemote(a) - this.#isRemote(b)), "learned", status.cluster_id);
+  }
+
+  /** Moves once to any given member that is up in the first node's region, as in client/spread.h.
+   *  @type {(members: Record<string, any>[], region?: string) => void} */
+  #spread (members, region) {
+    if (this.spreadsLater && this.#current === this.given[0]) {
+      const near = members.filter((one) => one?.reachable && one.state === "up" && one.region === region).map((one) => one.client);
+      const links = this.clusterCheck.addresses.filter((link) => link === this.#current || near.includes(link.endpoint));
+      this.#current = links[randomInt(links.length)];
+    }
+    this.spreadsLater = false;
   }
 
   /*  The name server may fail together with the node in use. One lookup runs at a time, so the program's own need not wait. */

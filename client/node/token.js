@@ -1,4 +1,5 @@
 /*  token.js - reads a user's token, like messages/credentials.h. */
+import { randomInt } from "node:crypto";
 import { decode } from "@msgpack/msgpack";
 import { isTcp } from "./link.js";
 
@@ -12,13 +13,22 @@ function fieldsOf (text) {
   }
 }
 
-/*  Returns { server, secret, nodes, spare }. An error never quotes the token, which is secret. */
+/*  Returns { server, secret, nodes, spare, local }. An error never quotes the token, which is secret. */
 export function parseToken (text) {
-  const { server, secret, nodes = [], spare = 0 } = fieldsOf(text);
-  if (isKey(server) && isKey(secret) && Array.isArray(nodes) && nodes.every(isTcp) && spare === (spare & 0xffff)) {
-    return { server, secret, nodes, spare };
+  const { server, secret, nodes = [], spare = 0, local = 0 } = fieldsOf(text);
+  if (isKey(server) && isKey(secret) && Array.isArray(nodes) && nodes.every(isTcp) && spare === (spare & 0xffff) &&
+      Number.isInteger(local) && local >= 0 && local <= 64) {
+    return { server, secret, nodes, spare, local };
   }
   throw new TypeError("token: not a token; copy the whole line that `cartwheel user add` has printed");
+}
+
+/** Returns a token's nodes, the `local` first ones in a random order, as in client/spread.h.
+ *  @type {(token: { nodes: string[], local: number }) => string[]} */
+export function shuffled ({ nodes, local }) {
+  const order = [];
+  for (const node of nodes.slice(0, local)) order.splice(randomInt(order.length + 1), 0, node);
+  return [...order, ...nodes.slice(local)];
 }
 
 /*  Refuses a token or secret in place of a file or an endpoint, which a later error would quote. */

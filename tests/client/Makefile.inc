@@ -24,6 +24,7 @@ unit_tests += %D%/unit
 	%D%/test_retry.c \
 	%D%/test_routing_table.c \
 	%D%/test_short.c \
+	%D%/test_spread.c \
 	%D%/test_try_limits.c \
 	%D%/test_update.c \
 	%D%/test_usual_node.c \

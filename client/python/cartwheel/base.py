@@ -67,8 +67,8 @@ def _read_key(path: str, kind: str) -> bytes:
 
 
 def _links(given: Sequence[cluster.Endpoints], certificate: Optional[str], server_keys: Sequence[str],
-           token: Optional[str]) -> Tuple[List[Link], Optional[Own]]:
-    """Returns the given nodes and the client's keys, with defaults from cluster.py."""
+           token: Optional[str]) -> Tuple[List[Link], Optional[Own], bool]:
+    """Returns the given nodes, the client's keys and Nodes.spreads_later, with defaults from cluster.py."""
     endpoints: Sequence[str] = cluster.flatten(given)
     certified = bool(certificate or server_keys)
     if certified and token is not None:
@@ -82,15 +82,16 @@ def _links(given: Sequence[cluster.Endpoints], certificate: Optional[str], serve
             _, certificate, server_keys, token = found
     tokens.refuse_misplaced(endpoints=endpoints, certificate=certificate, server_keys=server_keys)
     user = None if token is None else tokens.parse(token)
-    endpoints = cluster.complete(endpoints if given or endpoints else (user and user.nodes) or (cluster.LOOPBACK,))
+    listed = bool(given or endpoints)
+    endpoints = cluster.complete(endpoints if listed else (user and user.shuffled()) or (cluster.LOOPBACK,))
     if user:
         return [Link(one, user.server, spare_port=one not in endpoints)
-                for one in dict.fromkeys(user.with_spares(endpoints))], user.own
+                for one in dict.fromkeys(user.with_spares(endpoints))], user.own, not (listed or user.local)
     if len(server_keys) != (len(endpoints) if certificate else 0):
         raise ValueError("with CURVE a client needs its own certificate, and in server_keys one of each node, in order")
     own = Own(_read_public(certificate), _read_secret(certificate)) if certificate else None
     keys: Sequence[Optional[bytes]] = [_read_public(path) for path in server_keys] or [None] * len(endpoints)
-    return [Link(endpoint, key) for endpoint, key in dict(zip(endpoints, keys)).items()], own
+    return [Link(endpoint, key) for endpoint, key in dict(zip(endpoints, keys)).items()], own, False
 
 
 class Base:
@@ -104,13 +105,14 @@ class Base:
             raise TypeError("context: a zmq.Context is wanted, not %s" % type(context).__name__)
         if server_keys and isinstance(server_keys, (str, bytes)):
             raise TypeError("server_keys: a list of files is wanted, not one file")
-        given, own = _links(endpoints, certificate, server_keys, token)
+        given, own, spreads_later = _links(endpoints, certificate, server_keys, token)
         self._timeout, self._resolve = seconds(timeout), resolver(resolve)
         if discovery is None:
             discovery = os.environ.get("CARTWHEEL_DISCOVERY") != "off"
         self._engine = Engine(given, own, bool(flag(direct, "direct")), bool(flag(discovery, "discovery")),
                               context, watch, unwatch)
         self._nodes = self._engine.nodes
+        self._nodes.spreads_later = spreads_later
 
     @property
     def traffic(self) -> Traffic:

@@ -42,8 +42,10 @@ def preferred(members: List[Map], region: object) -> List[Map]:
 
 
 class Discovery:
-    def __init__(self, given: List[Link], learned: Dict[str, Link], check: ClusterCheck, transport: Transport) -> None:
+    def __init__(self, given: List[Link], learned: Dict[str, Link], check: ClusterCheck, transport: Transport,
+                 spread: Callable[[List[Map], object], None]) -> None:
         self._given, self._learned, self._check, self._transport = given, learned, check, transport
+        self._spread = spread  # gets the members that the first given node lists, and its region
         # libzmq drops an unread reply with its connection, and a blocking client reads only in a
         # call. So the first call waits for `status` until this time, which is 0 afterwards.
         self.awaited_until = 0.0
@@ -83,6 +85,8 @@ class Discovery:
         itself: Map = next((one for one in members if one.get("name") == status.get("node")), {})
         if cluster != self._cluster:
             self._cluster, self._region = cluster, itself.get("region")
+        if link is self._given[0] and itself:
+            self._spread(members, itself.get("region"))
         self.learn_at += max(len(members) - AGE, 0)
         staying = [one for one in members if one.get("state") in ("up", "joining") and (link.learned or one is not itself)]
         rows = {endpoint: one for one in preferred(staying, self._region)

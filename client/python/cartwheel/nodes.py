@@ -7,6 +7,7 @@ healthy home of its key. No call waits for the ring, or for a new connection to 
 from __future__ import annotations
 
 import logging
+import random
 import time
 from dataclasses import dataclass
 from typing import Collection, Dict, List, Optional, Tuple
@@ -67,8 +68,9 @@ class Nodes:
         self.given, self.direct, self.discovers, self._transport = given, direct, discovers and not direct, transport
         self.learned: Dict[str, Link] = {}  # by endpoint: the standbys, or the other nodes of the ring
         self.check = ClusterCheck(given, self.learned, transport.launch, self._moved)
-        self.discovery = Discovery(given, self.learned, self.check, transport)
+        self.discovery = Discovery(given, self.learned, self.check, transport, self._spread)
         self.current = given[0]  # always a given node
+        self.spreads_later = False  # The given nodes are a token's, which does not say which of them are local.
         self.running = Running()  # the call whose steps run now; the engine sets it
         self.backlog = False  # Calls have long waited for their turn; the engine sets it.
         self.closed = False
@@ -99,6 +101,14 @@ class Nodes:
     def _moved(self) -> None:
         self.discovery.relist({}, "", False)
         self._ring, self._due, self.discovery.learn_at = None, 0.0, min(self.discovery.learn_at, 1.0)
+
+    def _spread(self, members: List[Map], region: object) -> None:
+        """Moves once to any given member that is up in the first node's region, as in client/spread.h."""
+        if self.spreads_later and self.current is self.given[0]:
+            near = [one.get("client") for one in members if one.get("reachable") and one.get("state") == "up" and one.get("region") == region]
+            others = [link for link in self.given[1:] if link.endpoint in near and not link.spare_port]
+            self.current = random.SystemRandom().choice([self.current, *others])
+        self.spreads_later = False
 
     def doubt_write(self, put_id: bytes) -> None:
         """Remembers a write that the caller may send again."""

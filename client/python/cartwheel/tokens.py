@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import base64
+import random
 import re
 from typing import List, NamedTuple, Sequence, Tuple
 
@@ -20,6 +21,12 @@ class Token(NamedTuple):
     server: bytes  # in Z85
     nodes: Tuple[str, ...]
     spare: int
+    local: int  # So many of the first nodes share a region; 0: not said.
+
+    def shuffled(self) -> List[str]:
+        """Returns the nodes, the local ones in a random order, as in client/spread.h."""
+        near = self.nodes[:self.local]
+        return [*random.SystemRandom().sample(near, len(near)), *self.nodes[self.local:]]
 
     def with_spares(self, endpoints: Sequence[str]) -> List[str]:
         """Returns the endpoints, and then their spare ports if the token has any."""
@@ -43,8 +50,8 @@ def parse(text: str) -> Token:
     fields = (found and len(found[1]) % 4 != 1 and read(base64.urlsafe_b64decode(found[1] + "=="))) or {}
     keys = [z85.encode(key) for key in (fields.get("server"), fields.get("secret"))  # type: ignore[no-untyped-call]
             if isinstance(key, bytes) and len(key) == 32]
-    nodes, spare = fields.get("nodes", []), fields.get("spare", 0)
+    nodes, spare, local = fields.get("nodes", []), fields.get("spare", 0), fields.get("local", 0)
     if len(keys) < 2 or not isinstance(nodes, list) or not all(map(is_tcp, nodes)) or \
-            not isinstance(spare, int) or not 0 <= spare < 65536:
+            not isinstance(spare, int) or not 0 <= spare < 65536 or not isinstance(local, int) or not 0 <= local <= 64:
         raise ValueError("token: not a token; copy the whole line that `cartwheel user add` has printed")
-    return Token(Own(zmq.curve_public(keys[1]), keys[1], True), keys[0], tuple(nodes), spare)
+    return Token(Own(zmq.curve_public(keys[1]), keys[1], True), keys[0], tuple(nodes), spare, local)

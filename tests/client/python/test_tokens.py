@@ -1,11 +1,15 @@
-"""test_tokens.py - what a token holds, and the texts that are none."""
+"""test_tokens.py - what a token holds, the texts that are none, and how its clients spread."""
 import base64
+import os
 import unittest
+from unittest import mock
 
 import msgpack
 from zmq.utils import z85
 
-from cartwheel import tokens
+from cartwheel import Client, tokens
+from cartwheel.link import Answer
+from scripted import table
 
 SERVER, SECRET = bytes(range(32)), bytes(range(32, 64))
 
@@ -25,5 +29,29 @@ class Tokens(unittest.TestCase):
         self.assertEqual(tokens.parse(token()).with_spares(given), given)
 
     def test_what_is_no_token(self):
-        for text in "", token()[1:], token()[:-8], token(secret=bytes(31)), token(spare=65536), token(spare=-1), token(nodes=["a:1"]):
+        for text in "", token()[1:], token()[:-8], token(secret=bytes(31)), token(spare=65536), token(spare=-1), token(local=-1), token(local="2"), token(nodes=["a:1"]):
             self.assertRaisesRegex(ValueError, "^token: not a token", tokens.parse, text)
+
+
+class Spread(unittest.TestCase):
+    def walk(self, case):
+        """Returns the node at which a new client begins, and its node after a reply to `status`."""
+        endpoints = ["tcp://10.0.0.%d:7101" % number for number in range(len(case["nodes"]))]
+        members = [{"name": endpoint, "client": endpoint, "reachable": "unreachable" not in words, "state": "leaving" if "leaving" in words else "up",
+                    **({"region": words[:2]} if words else {})} for endpoint, words in zip(endpoints, case["nodes"])]
+        text = token(nodes=endpoints, spare=50, **({"local": case["local"]} if "local" in case else {}))
+        with Client(*(endpoints if case.get("listed") else ()), token=text) as client:
+            nodes = client._nodes
+            self.assertCountEqual([link.endpoint for link in nodes.given[:len(endpoints)]], endpoints, "the spare ports stay last")
+            first = nodes.current
+            with mock.patch.object(nodes.check, "is_ours", return_value=True), self.assertRaises(StopIteration):
+                errand = nodes.discovery._ask(first, 0.0)
+                next(errand)
+                errand.send(Answer({"cluster_id": "1d", "node": first.endpoint, "members": members}))
+            return endpoints.index(first.endpoint), endpoints.index(nodes.current.endpoint)
+
+    def test_each_case(self):
+        self.enterContext(mock.patch.dict(os.environ, CARTWHEEL_NODE=""))
+        for case in table("spreads"):
+            begins, later = zip(*(self.walk(case) for _ in range(60)))
+            self.assertEqual((sorted(set(begins)), sorted(set(later))), (case["begins"], case["later"]), case["name"])
