@@ -96,6 +96,7 @@ EXTRA_DIST += \
 	%D%/python/cartwheel/ring.py \
 	%D%/python/cartwheel/short.py \
 	%D%/python/cartwheel/sums.py \
+	%D%/python/cartwheel/testing.py \
 	%D%/python/cartwheel/threads.py \
 	%D%/python/cartwheel/timeouts.py \
 	%D%/python/cartwheel/tokens.py \

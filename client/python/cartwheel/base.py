@@ -5,7 +5,7 @@ import os
 import re
 import time
 from dataclasses import replace
-from typing import Any, Callable, Iterable, List, Optional, Sequence, Tuple, Union
+from typing import Any, Callable, ClassVar, FrozenSet, Iterable, List, Optional, Sequence, Tuple, Union
 
 import zmq
 
@@ -96,6 +96,7 @@ def _links(given: Sequence[cluster.Endpoints], certificate: Optional[str], serve
 
 class Base:
     """The part that both clients share: the nodes, and the start of each call."""
+    _allowed: ClassVar[Optional[FrozenSet[str]]] = None  # the only endpoints of new clients, after testing.confine
 
     def __init__(self, endpoints: Sequence[cluster.Endpoints], timeout: Seconds, direct: bool, discovery: Optional[bool],
                  certificate: Optional[str], server_keys: Sequence[str], context: Optional["zmq.Context[Any]"],
@@ -106,6 +107,10 @@ class Base:
         if server_keys and isinstance(server_keys, (str, bytes)):
             raise TypeError("server_keys: a list of files is wanted, not one file")
         given, own, spreads_later = _links(endpoints, certificate, server_keys, token)
+        for link in given:
+            if Base._allowed is not None and link.endpoint not in Base._allowed:
+                raise RuntimeError("%s may be a real cluster, which these tests must not use; make the client without an address, "
+                                   "or name this one in confine(also=[...])" % link.endpoint)
         self._timeout, self._resolve = seconds(timeout), resolver(resolve)
         if discovery is None:
             discovery = os.environ.get("CARTWHEEL_DISCOVERY") != "off"
