@@ -13,10 +13,11 @@
 #include "store/store.h"
 
 #define CACHE_BYTES (16u << 20)
+#define IDENTITY_KEY "charter"
 
 typedef struct {
     store_database_t database;
-    verify_summary_fn *compare;
+    verify_checks_t checks;
     uint32_t partitions; /* 0: the node is in no cluster */
     uint64_t keys;
     uint64_t tombstones;
@@ -42,7 +43,7 @@ static const char *s_row (verify_t *self, bytes_t key, bytes_t value)
         slot_t slot;
         codec_decode (&slot_schema, value, &slot, &why);
         codec_clear (&slot_schema, &slot);
-    } else if (bytes_equal (key, bytes_text ("charter"))) {
+    } else if (bytes_equal (key, bytes_text (IDENTITY_KEY))) {
         identity_t identity;
         identity_row_decode (value, &identity, &why);
         self->partitions = identity.partitions;
@@ -97,7 +98,8 @@ static int s_compare (store_t *store, const verify_t *self, char *sentence)
 {
     uint32_t wrong = 0;
     bool fits = self->partitions > 0 && (self->partitions & (self->partitions - 1)) == 0;
-    if (self->compare && fits && self->compare (store, self->partitions, &wrong) == STORE_FAILED)
+    if (self->checks.compare && fits &&
+        self->checks.compare (store, self->partitions, &wrong) == STORE_FAILED)
         snprintf (sentence, LIMIT_SENTENCE_BYTES, "%s", store_error (store));
     else if (wrong > 0)
         snprintf (sentence, LIMIT_SENTENCE_BYTES,
@@ -109,9 +111,25 @@ static int s_compare (store_t *store, const verify_t *self, char *sentence)
     return -1;
 }
 
+/*  Returns false if the folder has a newer format, whose records would all seem damaged. */
+static bool s_is_readable (store_t *store, const verify_t *self, char *sentence)
+{
+    bytes_t row;
+    identity_t identity;
+    if (!self->checks.is_readable ||
+        store_get (store, STORE_MEMBERS, bytes_text (IDENTITY_KEY), &row) != STORE_OK ||
+        identity_row_decode (row, &identity, NULL) != 0)
+        return true;
+    bool readable = self->checks.is_readable (&identity, sentence);
+    codec_clear (&identity_schema, &identity);
+    return readable;
+}
+
 static int s_read (store_t *store, verify_t *self, char *sentence)
 {
     const bytes_t none = {0};
+    if (!s_is_readable (store, self, sentence))
+        return VERIFY_NEWER;
     for (int i = 0; i < STORE_DATABASES; i++) {
         self->database = (store_database_t) i;
         if (store_scan (store, self->database, none, none, 0, s_visit, self) != STORE_OK) {
@@ -145,9 +163,9 @@ static int s_verify (verify_t *self, const char *folder, char *sentence)
     return result;
 }
 
-int verify_folder (const char *folder, verify_summary_fn *compare, char *sentence)
+int verify_folder (const char *folder, const verify_checks_t *checks, char *sentence)
 {
-    verify_t self = {.compare = compare};
+    verify_t self = {.checks = checks ? *checks : (verify_checks_t){0}};
     overlay_t overlay;
     if (!control_file_exists (folder)) { /* an empty folder would become an empty store */
         snprintf (sentence, LIMIT_SENTENCE_BYTES,

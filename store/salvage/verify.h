@@ -2,14 +2,21 @@
 #ifndef CARTWHEEL_VERIFY_H
 #define CARTWHEEL_VERIFY_H
 
+#include "messages/codec.h"
 #include "store/store.h"
 
-/*  summary_verify of actors/replica/merkle/summary.h. */
-typedef int (verify_summary_fn) (store_t *store, uint32_t partitions, uint32_t *wrong);
+/*  The checks that need the code of a node. Each may be NULL. */
+typedef struct {
+    bool (*is_readable) (const identity_t *identity, char *why); /* identity_is_readable */
+    int (*compare) (store_t *store, uint32_t partitions, uint32_t *wrong); /* summary_verify */
+} verify_checks_t;
+
+#define VERIFY_NEWER (-2)
 
 /*  Recovers the store in an overlay (overlay.h) and reads each record. Returns 0 if all are valid,
- *  and `compare`, unless NULL, finds their summary right; else -1. `sentence`
- *  (LIMIT_SENTENCE_BYTES) gets a description of the content, or the error. */
-int verify_folder (const char *folder, verify_summary_fn *compare, char *sentence);
+ *  and `compare` finds their summary right; VERIFY_NEWER if `is_readable` refuses the folder; else
+ *  -1. `checks` may be NULL. `sentence` (LIMIT_SENTENCE_BYTES) gets a description of the content,
+ *  or the error. */
+int verify_folder (const char *folder, const verify_checks_t *checks, char *sentence);
 
 #endif

@@ -275,11 +275,17 @@ class One(harness.Case):
     def test_a_folder_of_a_newer_format_stays_as_it_is(self):
         with Node() as node:
             node.client.op("put", key=b"cart", value=b"milk")
+            wound(node, "data")  # Records of a newer format would look so.
+            node.start()
             wound(node, "newer")
             before = read(data(node.data), 0, -1)
-            status, _, said = harness.run("--salvage", "--config", node.config)
-            self.assertEqual(status, 1, said)
-            self.assertIn("the format of a newer release: start that release", said)
+            export = os.path.join(node.folder, "export")
+            for words in ["--salvage", "--config", node.config], ["--export", export, "--config", node.config], ["--verify", node.data]:
+                status, out, said = harness.run(*words)
+                self.assertEqual(status, 1, out + said)
+                self.assertIn("the format of a newer release: start that release", out + said)
+                self.assertNotRegex(out + said, "damaged|not whole")
+            self.assertEqual([name for name in os.listdir(node.folder) if name.startswith("export")], [])
             self.assertEqual((asides(node), read(data(node.data), 0, -1)), ([], before))
 
     def test_another_number_of_partitions(self):

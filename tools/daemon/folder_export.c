@@ -9,6 +9,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "actors/gossip/join/identity.h"
 #include "actors/replica/metadata_store.h"
 #include "actors/runtime/system/host.h"
 #include "tools/common/archive.h"
@@ -294,7 +295,13 @@ static int s_open_part (part_t *part, const config_t *config, unsigned sharers, 
     if (overlay_open (&part->overlay, part->folder, sentence) == 0)
         part->store = salvage_open (part->overlay.shadow, config->settings.partitions, cache_bytes,
                                     &part->report, sentence);
-    return part->store ? 0 : -1;
+    if (!part->store)
+        return -1;
+    load_rows_reply_t rows = {0};
+    metadata_store_load (part->store, &rows); /* Damaged rows leave the keys readable. */
+    bool readable = identity_is_readable (&rows.identity, sentence);
+    codec_clear (&load_rows_reply_schema, &rows);
+    return readable ? 0 : -1;
 }
 
 /*  Opens the store of each shard that has one. Returns 0, or -1 with a sentence. */

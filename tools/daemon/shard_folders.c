@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "actors/gossip/join/identity.h"
 #include "actors/replica/merkle/summary.h"
 #include "actors/runtime/node.h"
 #include "actors/runtime/config/preflight.h"
@@ -81,6 +82,7 @@ bool shard_folders_is_part (const char *folder, char *why)
 
 bool shard_folders_verify (const char *folder)
 {
+    static const verify_checks_t checks = {identity_is_readable, summary_verify};
     char sentence[LIMIT_SENTENCE_BYTES], path[PATH_MAX];
     uint64_t shards = folder_shards (folder) | 1;
     bool all = true, first = false;
@@ -88,8 +90,9 @@ bool shard_folders_verify (const char *folder)
         if (!(shards >> shard & 1))
             continue;
         folder_of_shard (folder, shard, path);
-        bool whole = verify_folder (path, summary_verify, sentence) == 0;
-        printf ("%s: ", whole ? "whole" : "not whole");
+        int result = verify_folder (path, &checks, sentence);
+        bool whole = result == 0;
+        printf ("%s: ", whole ? "whole" : result == VERIFY_NEWER ? "not checked" : "not whole");
         if (shards != 1)
             printf ("shard %u: ", shard + 1);
         printf ("%s\n", sentence);
