@@ -86,7 +86,14 @@ Test (csv_reader, notices_backslash_escapes)
         {"key\tvalue\tttl\na\tx\t\\N", "2:a=<x>"},
         {"key\tvalue\tnote\na\tx\ty\\n", "2:a=<x>"},
         {"key\tvalue\na\tC:\\new\nb\tC:\\New", "2:a=<C:\\new> 3:b=<C:\\New>"},
-        {"key,value\na,x\\ny", "2:a=<x\\ny>"},
+        {"key,value\na,x\\ny", "...escapes in 2"},
+        {"key;value\na;\\N", "...escapes in 2"},
+        {"key,value\na,x\\,\"y\"\nb,x\\ny", "...escapes in 2"},
+        {"key,value\na,x\\ny\nb,\"1\"", "2:a=<x\\ny> 3:b=<1>"},
+        {"\"key\",\"value\"\na,x\\ny", "2:a=<x\\ny>"},
+        {"key, value\na, \"x\\ny\"", "2:a=<x\\ny>"},
+        {"key,value\na,C:\\new\\York", "2:a=<C:\\new\\York>"},
+        {"key,value,ttl\na,x,\\N", "2:a=<x>"},
     };
     CASES_RUN (cases, s_read);
 }

@@ -81,6 +81,25 @@ Test (entry, reads_expiry_times)
     CASES_RUN (cases, s_parse);
 }
 
+Test (entry, reads_the_ids_of_mongodb)
+{
+    static const case_t cases[] = {
+        {"{'key':{'$numberDouble':'8.0'},'value':'v'}", "8=v"},
+        {"{'key':-1.234567E+06,'value':'v'}", "-1234567=v"},
+        {"{'key':{'$binary':{'base64':'AAECAwQFRgeICQoLDA0O/w==','subType':'04'}},'value':'v'}",
+         "00010203-0405-4607-8809-0a0b0c0d0eff=v"},
+        {"{'key':{'$binary':{'base64':'AAECAwQFRgeICQoLDA0O/w==','subType':'03'}},'value':'v'}",
+         "bad"},
+        {"{'key':{'$binary':{'base64':'AAEC','subType':'04'}},'value':'v'}", "bad"},
+        {"{'key':{'$binary':{'subType':'04'}},'value':'v'}", "bad"},
+        {"{'key':8.5,'value':'v'}", "bad"},
+        {"{'key':8.0000000000000000001,'value':'v'}", "bad"},
+        {"{'key':1e21,'value':'v'}", "bad"},
+        {"{'key':[8],'value':'v'}", "bad"},
+    };
+    CASES_RUN (cases, s_parse);
+}
+
 Test (entry, reads_a_files_own_members)
 {
     static const struct {
@@ -102,7 +121,8 @@ Test (entry, ends_a_key_by_a_chosen_member)
 {
     static const entry_layout_t time = {.value = "v", .expiry = "end"},
                                 ttl = {.fields = true, .expiry = "end", .expiry_is_ttl = true},
-                                plain = {.expiry = "ttl"};
+                                plain = {.expiry = "ttl"},
+                                dynamodb = {.value = "v", .expiry = "end", .dynamodb = true};
     static const struct {
         const entry_layout_t *layout;
         const char *line, *wanted;
@@ -121,6 +141,13 @@ Test (entry, ends_a_key_by_a_chosen_member)
         {&ttl, "{'key':'k','v':1,'end':'60'}", "k.v=1 key for 60 k.end=60 key for 60"},
         {&ttl, "{'key':'k','end':-1}", "k.end=-1"},
         {&ttl, "{'key':'k','end':-2}", "bad"},
+        {&dynamodb, "{'key':'k','v':1,'end':1896091200}", "k=1 key until 1896091200000"},
+        {&dynamodb, "{'key':'k','v':1,'end':1642320000}", "k=1 key until 1642320000000"},
+        {&dynamodb, "{'key':'k','v':1,'end':1642319999}", "k=1"},
+        {&dynamodb, "{'key':'k','v':1,'end':1799999999000}", "k=1"},
+        {&dynamodb, "{'key':'k','v':1,'end':'1799999999'}", "k=1"},
+        {&dynamodb, "{'key':'k','v':1,'End':1799999999}", "k=1"},
+        {&dynamodb, "{'key':'k','v':1,'end':0}", "k=1"},
         {&plain, "{'key':'k','count':1,'ttl':1896091200}", "k+1 key until 1896091200000"},
         {&plain, "{'key':'k','count':1,'ttl':1896091200,'key_ttl':5}", "bad"},
     };

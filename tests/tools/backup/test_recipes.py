@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 """test_recipes.py - runs the recipes of docs/develop/import-export.md as the page has them.
 
-Redis is a real server. recipes/TOOL.json is what the real TOOL printed; the page names the versions.
+Redis is a real server. recipes/TOOL.json is what the real TOOL printed: etcd 3.4.23, Consul 1.7.3, and AWS CLI 1.45 on
+the emulator dynalite 4.0.0. check_recipes.py has the other real servers.
 """
 import datetime
 import gzip
@@ -23,25 +24,48 @@ from test_text_formats import PAGE, TextCase
 RECORDED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "recipes")
 
 
-def block(title, language):
+def block(title, language, number=0):
     with open(PAGE, encoding="utf-8") as file:
-        return re.search(r"### %s\n.*?```%s\n(.*?)```" % (title, language), file.read(), re.S)[1]
+        section = file.read().split("### %s\n" % title)[1].split("\n### ")[0]
+    return re.findall(r"```%s\n(.*?)```" % language, section, re.S)[number]
 
 
-@unittest.skipUnless(shutil.which("jq"), "needs jq")
-class Recipes(TextCase):
+class RecipeCase(TextCase):
+    tools = ""  # shell functions that stand for the other store's programs
+
     def setUp(self):
         super().setUp()
         self.folder = tempfile.mkdtemp(dir=self.node.folder)
 
     def follow(self, recipe, succeeds=True):
-        tools = "".join('%s () { cat "$RECORDED/%s.json"; }\n' % (tool, tool) for tool in ("aws", "consul", "etcdctl"))
-        tools += 'cartwheel () { "$PROGRAM" --timeout 20000 "$@"; }\npython3 () { /usr/bin/python3 "$@"; }\n'
+        tools = self.tools + 'cartwheel () { "$PROGRAM" --timeout 20000 "$@"; }\npython3 () { /usr/bin/python3 "$@"; }\n'
         done = subprocess.run(["bash", "-c", tools + recipe], cwd=self.folder, capture_output=True, timeout=RUN_SECONDS,
                               env=environment(RECORDED=RECORDED, PROGRAM=os.path.abspath(PROGRAM),
                                               CARTWHEEL_NODE=self.node.client_endpoint))
         self.assertEqual(done.returncode == 0, succeeds, done.stderr)
         return done.stderr
+
+
+@unittest.skipUnless(shutil.which("jq"), "needs jq")
+class Recipes(RecipeCase):
+    tools = "".join('%s () { cat "$RECORDED/%s.json"; }\n' % (tool, tool) for tool in ("aws", "consul", "etcdctl"))
+
+    def test_a_jq_that_is_missing_or_stops(self):
+        for title in "etcd", "Consul", "DynamoDB":
+            for jq in "jq () { return 127; }\n", 'jq () { command jq "$@" | sed -n 1p; return 5; }\n':
+                self.follow(jq + block(title, "sh"), succeeds=False)
+        bad_line = """aws () { printf '%s\\n' '{"Item": {"sku": {"S": "a"}}}' '{}' '{"Item": {"sku": {"S": "b"}}}'; }\n"""
+        self.follow(bad_line + block("DynamoDB", "sh"), succeeds=False)
+        self.assertEqual(self.exported(), [])
+
+    def test_dynamodb_expires_only_what_dynamodb_would(self):
+        now = int(time.time())
+        ends = {"soon": ("N", now + 86400), "expired": ("N", now - 86400), "ms": ("N", (now - 86400) * 1000),
+                "string": ("S", now - 86400), "old": ("N", now - 6 * 365 * 86400)}
+        scan = {"Items": [{"sku": {"S": key}, "ends": {kind: str(end)}} for key, (kind, end) in ends.items()]}
+        self.follow("aws () { echo '%s'; }\n%s --expires-from ends" % (json.dumps(scan), block("DynamoDB", "sh").rstrip()))
+        self.assertEqual({one["key"]: "key_expires" in one for one in self.exported()},
+                         {"soon": True, "ms": False, "string": False, "old": False})
 
     def test_etcd_and_consul(self):
         for title in ("etcd", "Consul"):

@@ -41,11 +41,13 @@ VALKEY_9 = REDIS_7 + b",keys_with_volatile_items=1"
 
 
 class ReplayedRedis:
-    """Has one hash. `ends` is the reply to HPTTL: by default an hour, no expiry, and gone."""
+    """Has one hash, and neither counts nor announces flushes. `ends` is the reply to HPTTL:
+    by default an hour, no expiry, and gone."""
 
     def __init__(self, case: unittest.TestCase, info: bytes = REDIS_8,
                  ends: bytes = b"*3\r\n:3600000\r\n:-1\r\n:-2") -> None:
-        replies = {b"INFO": b"$%d\r\n%s\r\n" % (len(info) + 2, info), b"SCAN 0 COUNT 128": b"*2\r\n$1\r\n0\r\n*1\r\n$1\r\nh",
+        replies = {b"INFO all": b"$%d\r\n%s\r\n" % (len(info) + 2, info), b"PING": b"-NOPERM no right to PING",
+                   b"SCAN 0 COUNT 128": b"*2\r\n$1\r\n0\r\n*1\r\n$1\r\nh",
                    b"TYPE h": b"+hash", b"HLEN h": b":3", b"PTTL h": b":-1",
                    b"MEMORY USAGE h SAMPLES 0": b":90",
                    b"HGETALL h": encode(["token", 1, b"\xff", 2, "gone", 3])[:-2],
@@ -56,9 +58,10 @@ class ReplayedRedis:
                 while head := self.rfile.readline():
                     lines = [self.rfile.readline()[:-2] for _ in range(2 * int(head[1:]))]
                     self.wfile.write(replies[b" ".join(lines[1::2])] + b"\r\n")
-        server = case.enterContext(socketserver.TCPServer(("127.0.0.1", 0), Handler))
+        server = case.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", 0), Handler))
         self.address = "%s:%d" % server.server_address
-        threading.Thread(target=server.handle_request, daemon=True).start()
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        case.addCleanup(server.shutdown)
 
 
 class FromNewerServers(harness.Case):
@@ -68,6 +71,11 @@ class FromNewerServers(harness.Case):
         ran = Ran("--node", self.node.client_endpoint, "--timeout", "10000", "import", "--redis", ReplayedRedis(self, *replies).address)
         self.assertEqual(ran.status, status, ran)
         return ran.err
+
+    def test_a_server_that_shows_no_flush(self) -> None:
+        self.assertRegex(self.copy(DONE), "warning: .* cannot notice a flush")
+        ran = Ran("--node", self.node.client_endpoint, "import", "--replace", "--redis", ReplayedRedis(self).address)
+        self.assertTrue(ran.status == REFUSED and "cannot notice a flush; allow" in ran.err, ran)
 
     def hours_left(self) -> dict[bytes, list[int]]:
         return {field["name"]: [round((one["ends"] / 1000 - time.time()) / 3600) for one in field["times"] if "ends" in one]

@@ -22,6 +22,7 @@ from redis_gateway import RedisGateway
 from sources import SOURCE
 
 LONG = b"l" * 1024  # Outside database 0, its stored name ends with a hash.
+RESET = "CONFIG", "RESETSTAT"
 
 
 def contents(side):
@@ -35,11 +36,11 @@ def advice(said):
 
 
 class Mover:
-    """A command with --live."""
+    """A command in the background."""
 
-    def __init__(self, case, words):
+    def __init__(self, case, words, live=True):
         self.case, self.log = case, case.enterContext(tempfile.NamedTemporaryFile())
-        self.process = start(*words, "--live", stdout=self.log, stderr=self.log)
+        self.process = start(*words, *["--live"] * (live and "--live" not in words), stdout=self.log, stderr=self.log)
         case.addCleanup(self.process.wait)
         case.addCleanup(self.process.kill)
 
@@ -180,6 +181,53 @@ class Races(Sides):
             side("MSET", "k", 1, "other", 1)
         self.tap.before[encode(["SCAN", "0", "COUNT", "128"])] = lambda: self.redis("FLUSHALL")
         self.expect_kept(Mover(self, self.words("import", "--replace")))
+
+    def start_import(self, request, commands, *options):
+        """Both sides have the keys. Redis gets the commands just before the import's request."""
+        for side in self.redis, self.cluster:
+            side("MSET", "k", 1, "other", 1)
+        self.tap.before[encode(request)] = lambda: Wire(self, self.server.address).pipeline(commands)
+        mover = Mover(self, self.words("import", *options), live="--live" in options)
+        harness.wait_for(lambda: not self.tap.before, "the request", SECONDS)
+        return mover
+
+    def test_a_flush_at_any_time_of_any_import(self):
+        """The first request follows the first connection. The application begins a key anew."""
+        for options in [], ["--replace"], ["--replace", "--live"]:
+            for request in ["CLIENT", "ID"], ["SCAN", "0", "COUNT", "128"]:
+                for reset in [], [RESET]:
+                    with self.subTest(options=options, request=request, reset=reset):
+                        self.expect_kept(self.start_import(request, [("FLUSHALL",), ("SET", "k", "anew"), *reset], *options))
+
+    def test_a_restart_before_the_first_round(self):
+        """The import keeps its first connection until it has listed the cluster."""
+        empty = RealRedis(self)
+        self.tap.before[b"SUBSCRIBE"] = lambda: setattr(self.tap, "target", empty.address)
+        for side in self.redis, self.cluster:
+            side("MSET", "k", 1, "other", 1)
+        self.expect_kept(Mover(self, self.words("import", "--replace")))
+
+    def test_a_reset_of_the_statistics_alone(self):
+        for options in [], ["--replace"], ["--replace", "--live"]:
+            self.redis("FLUSHALL")
+            mover = self.start_import(["SCAN", "0", "COUNT", "128"], [RESET], *options)
+            if "--live" in options:
+                mover.says("in step")
+                self.redis.pipeline([RESET, ("SET", "k", 2)])
+                mover.process.terminate()
+            mover.ends()
+            self.expect_equal()
+
+    def test_a_reset_that_may_hide_a_loss(self):
+        scan = ["SCAN", "0", "COUNT", "128"]
+        self.expect_kept(self.start_import(scan, [("SWAPDB", 0, 3), RESET], "--replace"))
+        self.redis("SWAPDB", 0, 3)
+        mover = self.live("import", "--replace")
+        with self.tap.cut():
+            self.redis.pipeline([("FLUSHALL",), RESET])
+        self.expect_kept(mover)
+        self.redis("ACL", "SETUSER", "default", "-subscribe")
+        self.expect_kept(self.start_import(scan, [("FLUSHALL",), RESET], "--replace"))
 
     def test_a_write_between_the_look_and_the_export(self):
         self.redis.pipeline([("RPUSH", "log", 1), ("SET", "k", "old")])

@@ -315,7 +315,7 @@ class TextFormats(TextCase):
     def test_backslash_escapes_are_refused(self):
         data = b"key\tvalue\nfirst\t1\nk\tC:\\new\n"
         for more in (), ("--skip-bad",):
-            self.assertRegex(self.run_on("import", "--csv", *more, stdin=data, status=REFUSED).err, "line 3: .*CSV HEADER.*--keep-backslashes")
+            self.assertRegex(self.run_on("import", "--csv", *more, stdin=data, status=REFUSED).err, "line 3: .*import-export.md.*--keep-backslashes")
         self.assertEqual(self.exported(), [])
         self.run_on("import", "--csv", "--keep-backslashes", stdin=data)
         self.expect_values(b"k", b"C:\\new")

@@ -22,6 +22,7 @@ Test (usage, options_that_exclude_each_other)
         {"import file --merge --allow-old", "ok"},
         {"import --csv --allow-old", "--allow-old cannot be used..."},
         {"import file --keep-backslashes", "...requires --csv"},
+        {"import --csv --dynamodb", "...cannot be used with --ttl-from"},
         {"import --csv --key sku --fields --skip-bad", "ok"},
         {"import", "missing FILE"},
         {"import folder --at end --history 1 --skip-damaged", "ok"},

@@ -3,6 +3,7 @@
 libtools_a_SOURCES += \
 	%D%/key_census.c %D%/key_census.h \
 	%D%/live_import.c %D%/live_import.h \
+	%D%/loss_watch.c %D%/loss_watch.h \
 	%D%/move_table.c %D%/move_table.h \
 	%D%/queue_names.c %D%/queue_names.h \
 	%D%/redis_choice.c %D%/redis_choice.h \

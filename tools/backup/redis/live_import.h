@@ -4,8 +4,8 @@
  *  *full scan* reads all keys of Redis, and deletes the copies that it has not met. It runs at the
  *  start, and after a failure. If Redis names no changes, each round is a full scan.
  *
- *  After a restart or a flush of Redis, the cluster may have the only copy of a key. So the import
- *  ends, and writes nothing that it has read since.
+ *  If Redis may have lost keys (loss_watch.h), the import ends, and writes nothing that it has read
+ *  since.
  *
  *  The listener begins before the full scan. So a key that changes after it was read is named
  *  again.

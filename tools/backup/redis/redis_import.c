@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "live_import.h"
+#include "loss_watch.h"
 #include "redis_look.h"
 #include "redis_verify.h"
 #include "redis_move.h"
@@ -57,9 +58,12 @@ static command_exit_t s_copy_once (redis_move_t *move)
 {
     redis_page_t page = {0};
     uint64_t skipped = 0;
+    loss_watch_t watch;
+    loss_watch_open (&watch, move, false);
     redis_move_begin_progress (move, "importing");
-    while (!move->why && redis_source_next (move->source, &page))
+    while (!move->why && redis_source_next (move->source, &page) && loss_watch_ask (&watch))
         skipped += s_copy_page (move, &page);
+    loss_watch_close (&watch);
     redis_move_end_progress (move);
     redis_page_clear (&page);
     char *imported = print_count (move->written, "key"), *rest = print_count (skipped, "key");
@@ -68,7 +72,8 @@ static command_exit_t s_copy_once (redis_move_t *move)
     free (rest);
     if (!redis_move_check_link (move, redis_source_link (move->source))) {
         command_exit_t result = redis_move_report (move);
-        command_say ("the import stopped early; it is safe to run it again");
+        if (!move->source_lost)
+            command_say ("the import stopped early; it is safe to run it again");
         return result;
     }
     if (move->redis.choice.included.count > 0 && move->written + skipped == 0) {

@@ -22,9 +22,11 @@ static size_t s_add_prefixes (redis_link_t *link, const redis_choice_t *choice)
     return count;
 }
 
-/*  SUBSCRIBE comes last, because names may follow its reply at once. */
-static void s_track (redis_link_t *link, redis_link_t *tracker, const redis_choice_t *choice)
+/*  Without BCAST, Redis names only the keys that the tracker has read, but announces each flush.
+ *  SUBSCRIBE comes last, because names may follow its reply at once. */
+static void s_track (const redis_listener_t *self, redis_link_t *tracker)
 {
+    redis_link_t *link = self->link;
     redis_link_say (link, "PING"); /* Each round needs the right to it. */
     redis_link_receive (link, "PING", REDIS_REPLY_STATUS);
     redis_link_say (link, "CLIENT ID");
@@ -32,13 +34,15 @@ static void s_track (redis_link_t *link, redis_link_t *tracker, const redis_choi
     if (!id)
         return;
     redis_link_begin (tracker, "CLIENT", bytes_text ("TRACKING"),
-                      5 + 2 * s_add_prefixes (NULL, choice));
+                      self->only_flushes ? 3 : 5 + 2 * s_add_prefixes (NULL, self->choice));
     redis_link_add (tracker, bytes_text ("ON"));
     redis_link_add (tracker, bytes_text ("REDIRECT"));
     redis_link_add_number (tracker, (uint64_t) id->integer);
-    redis_link_add (tracker, bytes_text ("BCAST"));
-    redis_link_add (tracker, bytes_text ("NOLOOP"));
-    s_add_prefixes (tracker, choice);
+    if (!self->only_flushes) {
+        redis_link_add (tracker, bytes_text ("BCAST"));
+        redis_link_add (tracker, bytes_text ("NOLOOP"));
+        s_add_prefixes (tracker, self->choice);
+    }
     const redisReply *reply = redis_link_receive (tracker, "CLIENT TRACKING", REDIS_LINK_ANY_REPLY);
     if (reply && reply->type != REDIS_REPLY_STATUS)
         redis_link_reject (link, "CLIENT TRACKING", reply);
@@ -53,7 +57,7 @@ char *redis_listener_open (redis_listener_t *self, const redis_source_options_t 
     self->link = redis_link_new (&options->link);
     if (redis_link_error (self->link))
         return NULL;
-    s_track (self->link, writer ? writer : self->link, self->choice);
+    s_track (self, writer ? writer : self->link);
     if (!redis_link_error (self->link) || redis_link_may_recover (self->link))
         return NULL;
     char *refusal = memory_string (redis_link_error (self->link));

@@ -17,6 +17,7 @@ typedef struct {
     redis_link_t *link; /* Its failure is the listener's. NULL: Redis refuses the tracking. */
     const redis_choice_t *choice; /* Other names are dropped. */
     key_table_t names;            /* that have arrived; the caller takes them */
+    bool only_flushes;            /* No names are asked for. The caller sets it. */
     bool missed;                  /* Keys have changed without a name. The caller resets it. */
     bool flushed;                 /* Redis has announced a flush. It stays set after a close. */
 } redis_listener_t;

@@ -467,10 +467,9 @@ bool redis_source_next (redis_source_t *self, redis_page_t *page)
 
 /* ---- the server ---- */
 
-/*  Reads the lines "dbN:keys=COUNT,..." of a reply to INFO, unless that is NULL. */
+/*  Reads the databases of a reply to INFO, unless that is NULL. */
 static void s_take_keyspace (redis_source_t *self, const char *info)
 {
-    static const char label[] = ":keys=";
     if (!info)
         return;
     const char *line = strstr (info, "# Keyspace");
@@ -478,23 +477,18 @@ static void s_take_keyspace (redis_source_t *self, const char *info)
         redis_link_fail (self->link, false,
                          memory_string ("names no databases in its reply to INFO; is it a proxy?"));
     self->scanned = self->cursor = self->total = 0;
-    while (line && (line = strstr (line, "\ndb"))) {
-        char *rest;
-        unsigned database = (unsigned) strtoul (line + strlen ("\ndb"), &rest, 10);
-        line = rest;
-        /* In Redis 8, the lines of the next section begin with "db" too. */
-        if (strncmp (rest, label, strlen (label)) != 0 ||
-            !s_selects_database (self->options, database))
-            continue;
-        self->total += strtoull (rest + strlen (label), NULL, 10);
-        s_note_database (self, database);
-    }
+    unsigned database;
+    for (uint64_t keys; line && redis_info_next_database (&line, &database, &keys);)
+        if (s_selects_database (self->options, database)) {
+            self->total += keys;
+            s_note_database (self, database);
+        }
 }
 
 /*  Returns the text of the reply, or NULL after a failure. */
-static const char *s_read_info (redis_source_t *self, const char *command)
+static const char *s_read_info (redis_source_t *self)
 {
-    redis_link_say (self->link, "%s", command);
+    redis_link_say (self->link, "INFO all");
     const redisReply *reply = redis_link_receive (self->link, "INFO", REDIS_REPLY_STRING);
     if (!reply)
         return NULL;
@@ -506,12 +500,12 @@ static const char *s_read_info (redis_source_t *self, const char *command)
 
 void redis_source_refresh (redis_source_t *self)
 {
-    s_take_keyspace (self, s_read_info (self, "INFO all"));
+    s_take_keyspace (self, s_read_info (self));
 }
 
 void redis_source_refresh_info (redis_source_t *self)
 {
-    s_read_info (self, "INFO all");
+    s_read_info (self);
 }
 
 redis_source_t *redis_source_new (const redis_source_options_t *options)
@@ -519,7 +513,7 @@ redis_source_t *redis_source_new (const redis_source_options_t *options)
     redis_source_t *self = memory_new (1, sizeof *self);
     self->options = options;
     self->link = redis_link_new (&options->link);
-    s_take_keyspace (self, s_read_info (self, "INFO"));
+    redis_source_refresh (self);
     return self;
 }
 

@@ -55,7 +55,7 @@ const char *moment_import_check (const options_t *options)
                                           "--value",    "--fields",    "--json-value",
                                           "--skip-bad", "--encoding",  "--expires-from",
                                           "--ttl-from", "--time-zone", "--keep-backslashes",
-                                          NULL};
+                                          "--dynamodb", NULL};
     static const char *const narrowing[] = {"--at",     "--prefix",     "--database", "--merge",
                                             "--revive", "--json-lines", "--csv",      NULL};
     const char *at = options_text (options, "--at");

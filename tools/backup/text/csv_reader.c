@@ -46,6 +46,8 @@ struct csv_reader {
     bool stores_escape;   /* Such a backslash is in a cell that is imported as data. */
     bool plain_backslash; /* Another one begins no escape, so the file has none. */
     bool has_quotes;      /* A cell begins with a quote, which is data in a file with escapes. */
+    bool row_has_quotes;  /* That holds for the current row. */
+    bool quotes_cells;    /* It holds for the header, or for a row that is valid CSV. */
 };
 
 static void s_on_cell (void *data, size_t size, void *argument)
@@ -83,7 +85,7 @@ static void s_begin_row (csv_reader_t *self)
     csv_set_delim (&self->parser, self->delimiter);
     csv_set_space_func (&self->parser, self->padded ? NULL : s_no_space);
     json_array_clear (self->cells);
-    self->complete = self->too_wide = false;
+    self->complete = self->too_wide = self->row_has_quotes = false;
 }
 
 /*  False if text follows a closing quote. A quote inside an unquoted cell is data. */
@@ -106,6 +108,20 @@ static bool s_parse (csv_reader_t *self, bytes_t line)
 static bool s_end_row (csv_reader_t *self)
 {
     return csv_fini (&self->parser, s_on_cell, s_on_row, self) == 0;
+}
+
+/*  Returns true for tabs and `|`, between which many programs quote nothing. */
+static bool s_is_seldom_quoted (const csv_reader_t *self)
+{
+    return strchr ("\t|", self->delimiter);
+}
+
+static bool s_opens_quote (const csv_reader_t *self, bytes_t text, bool begins_row)
+{
+    const uint8_t opening[] = {self->delimiter, '"'}, padded[] = {self->delimiter, ' ', '"'};
+    return (begins_row && json_text_is (text, '"')) ||
+           memmem (text.data, text.size, opening, sizeof opening) ||
+           (self->padded && memmem (text.data, text.size, padded, sizeof padded));
 }
 
 /* ---- the header ---- */
@@ -189,6 +205,7 @@ static bool s_is_header (csv_reader_t *self, bytes_t line)
         if (s_has_titles (self)) {
             line = line_reader_trim (line);
             self->header_text = bytes_copy (line.data, line.size);
+            self->quotes_cells = s_opens_quote (self, line, true);
             return true;
         }
         s_note_titles (self, min);
@@ -422,9 +439,7 @@ static const char *s_read_row (csv_reader_t *self, bytes_t piece, bool *too_long
     size_t size = 0;
     bool valid = true;
     do {
-        const uint8_t opening[] = {self->delimiter, '"'};
-        self->has_quotes = self->has_quotes || (size == 0 && json_text_is (piece, '"')) ||
-                           memmem (piece.data, piece.size, opening, sizeof opening);
+        self->row_has_quotes = self->row_has_quotes || s_opens_quote (self, piece, size == 0);
         valid = valid && s_parse (self, piece);
         self->complete = self->complete || (!valid && self->lines->line_ended);
         size += piece.size;
@@ -458,7 +473,7 @@ static bool s_repeats_header (const csv_reader_t *self)
 static const char *s_check_quotes (csv_reader_t *self, uint64_t line)
 {
     uint64_t breaks = self->lines->line_number - line, delimiters = 0;
-    if (breaks == 0 || !strchr ("\t|", self->delimiter))
+    if (breaks == 0 || !s_is_seldom_quoted (self))
         return NULL;
     for (size_t i = 0; i < json_array_size (self->cells); i++) {
         bytes_t cell = s_cell (self, i);
@@ -487,7 +502,7 @@ static bool s_is_unstored_null (const csv_reader_t *self, const char *name, byte
  *  delimiter or a line end. \N is a missing value, and \. ends the data. */
 static void s_note_backslashes (csv_reader_t *self, uint64_t line)
 {
-    for (size_t i = 0; strchr ("\t|", self->delimiter) && i < json_array_size (self->cells); i++) {
+    for (size_t i = 0; i < json_array_size (self->cells); i++) {
         const char *name = json_string_value (json_array_get (self->header, i));
         bytes_t cell = s_cell (self, i);
         for (size_t at = 0; at < cell.size; at++) {
@@ -506,7 +521,8 @@ static void s_note_backslashes (csv_reader_t *self, uint64_t line)
 
 uint64_t csv_reader_escaped_line (const csv_reader_t *self)
 {
-    bool misread = self->stores_escape || self->has_quotes;
+    bool misread = s_is_seldom_quoted (self) ? self->stores_escape || self->has_quotes
+                                             : self->stores_escape && !self->quotes_cells;
     return misread && !self->plain_backslash ? self->escape_line : 0;
 }
 
@@ -532,6 +548,8 @@ bool csv_reader_next (csv_reader_t *self, text_record_t *row)
             row->error = s_check_quotes (self, row->line);
         if (!row->error && !row->too_long)
             row->error = s_name_cells (self);
+        self->has_quotes = self->has_quotes || self->row_has_quotes;
+        self->quotes_cells = self->quotes_cells || (self->row_has_quotes && !row->error);
         row->too_long = row->too_long || self->object.overflowed;
         row->json = buffer_view (&self->object);
         if (row->error || row->too_long || row->json.size > 0)

@@ -20,7 +20,8 @@ void csv_reader_destroy (csv_reader_t **self_p);
 /*  The next row that is not empty, as an object of strings. False at the end. */
 bool csv_reader_next (csv_reader_t *self, text_record_t *row);
 /*  Call this after the last row. If the file seems to be in the text format of PostgreSQL or MySQL,
- *  and a cell was misread for that reason, it returns the line of an escape. Otherwise 0. */
+ *  and a cell was misread for that reason, it returns the line of an escape. Otherwise 0. A file
+ *  with commas or semicolons does not seem so if it has quoted cells. */
 uint64_t csv_reader_escaped_line (const csv_reader_t *self);
 
 #endif

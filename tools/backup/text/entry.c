@@ -80,7 +80,8 @@ static bool s_is_named (bytes_t name, const char *text)
 
 bool entry_layout_is_expiry (const entry_layout_t *layout, bytes_t name)
 {
-    return layout->expiry && s_is_named (name, layout->expiry);
+    return layout->expiry && (layout->dynamodb ? bytes_equal (name, bytes_text (layout->expiry))
+                                               : s_is_named (name, layout->expiry));
 }
 
 const char *entry_layout_expiry_option (const entry_layout_t *layout)
@@ -302,12 +303,18 @@ static char *s_check_size (bytes_t bytes, const char *name, size_t max_bytes)
     return NULL;
 }
 
-/*  Likewise for a key or the name of a field. */
+/*  Returns true if the member is missing, or of a type that can name a key or a field. */
+static bool s_is_name (bytes_t json)
+{
+    return json.size == 0 || json_text_is (json, '"') || json_text_is_integer (json) ||
+           s_unwrap (json).size > 0;
+}
+
+/*  Reads the bytes of a key, or of the name of a field. */
 static char *s_read_name (bytes_t plain, bytes_t coded, const char *name, size_t max_bytes,
                           bytes_t *bytes)
 {
-    if (plain.size > 0 && !json_text_is (plain, '"') && !json_text_is_integer (plain) &&
-        s_unwrap (plain).size == 0)
+    if (!s_is_name (plain))
         return s_wrong (name, plain, "a string");
     char *error = s_read_bytes (plain, coded, name, bytes);
     return error ? error : s_check_size (*bytes, name, max_bytes);
@@ -315,13 +322,20 @@ static char *s_read_name (bytes_t plain, bytes_t coded, const char *name, size_t
 
 static char *s_read_key (bytes_t plain, bytes_t coded, const char *prefix, bytes_t *key)
 {
-    plain = extended_json_number (extended_json_unwrap (plain, "$oid"));
+    char room[EXTENDED_JSON_ID_BYTES];
+    plain = extended_json_id (plain, room);
+    if (!s_is_name (plain))
+        return print_format ("the key has to be a string or a whole number, not %.*s; make it a "
+                             "string with jq first, as import-export.md shows for MongoDB",
+                             s_shown (plain), plain.data);
     char *error = s_read_name (plain, coded, "key", LIMIT_KEY_BYTES, key);
-    if (error || !prefix)
+    bool borrows_room = (const char *) plain.data == room;
+    if (error || (!prefix && !borrows_room))
         return error;
     buffer_t whole;
     buffer_init (&whole, SIZE_MAX);
-    buffer_append (&whole, prefix, strlen (prefix));
+    if (prefix)
+        buffer_append (&whole, prefix, strlen (prefix));
     buffer_append (&whole, key->data, key->size);
     bytes_clear (key);
     *key = buffer_take (&whole);
@@ -419,8 +433,12 @@ static char *s_read_chosen_expiry (bytes_t object, const entry_layout_t *layout,
     entry_expiry_t *expiry = &entry->key_expiry;
     if (expiry->ttl_s || expiry->expires_ms)
         return s_both (s_members[expiry->ttl_s ? KEY_TTL : KEY_EXPIRES].name, layout->expiry);
-    char *error =
-        s_read_expiry_value (json, layout->expiry, layout->expiry_is_ttl, entry->read_ms, expiry);
+    char *error = NULL;
+    if (layout->dynamodb)
+        expiry->expires_ms = expiry_time_read_dynamodb (json, entry->read_ms);
+    else
+        error = s_read_expiry_value (json, layout->expiry, layout->expiry_is_ttl, entry->read_ms,
+                                     expiry);
     entry->key_persists = expiry->ttl_s == 0 && expiry->expires_ms == 0;
     return error;
 }

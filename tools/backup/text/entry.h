@@ -60,6 +60,7 @@ typedef struct {
     bool json;          /* The columns but the key's are one JSON object, which is the value */
     const char *expiry; /* the column with the whole key's expiry, in any case; or NULL */
     bool expiry_is_ttl; /* The column `expiry` has a ttl, and not a time. */
+    bool dynamodb;      /* The member `expiry` has a time only where DynamoDB would see one. */
 } entry_layout_t;
 
 #define ENTRY_LAYOUT_HINT \

@@ -10,6 +10,7 @@
 
 #include "extended_json.h"
 #include "line_reader.h"
+#include "messages/limits.h"
 #include "messages/memory.h"
 #include "tools/common/json_text.h"
 #include "tools/common/print.h"
@@ -20,6 +21,7 @@
 #define TEXT_BYTES 128u /* of a time, also in its objects */
 #define OFFSET_MAX_H 14 /* of a zone */
 #define FIRST_DAY_MS 86400000u
+#define DYNAMODB_MAX_AGE_S (5 * 365 * 86400)
 #define DIGITS "0123456789"
 
 #define ANY_TIME \
@@ -156,6 +158,16 @@ const char *expiry_time_read (bytes_t json, uint64_t *time_ms)
     const char *wanted = s_read_value (is_object ? inner : json, time_ms);
     bytes_clear (&text);
     return wanted;
+}
+
+uint64_t expiry_time_read_dynamodb (bytes_t json, uint64_t now_ms)
+{
+    json_t *parsed = json_loadb ((const char *) json.data, json.size,
+                                 JSON_DECODE_ANY | JSON_DECODE_INT_AS_REAL, NULL);
+    double seconds = json_real_value (parsed), ahead_s = seconds - (double) now_ms / 1000;
+    json_decref (parsed);
+    bool expires = seconds > 0 && ahead_s >= -DYNAMODB_MAX_AGE_S && ahead_s <= LIMIT_TTL_S;
+    return expires ? (uint64_t) (seconds * 1000 + 0.5) : 0;
 }
 
 /* ---- the zone ---- */

@@ -24,6 +24,11 @@ bool expiry_time_is_infinite (bytes_t json);
  *  that says what the value has to be. */
 const char *expiry_time_read (bytes_t json, uint64_t *time_ms);
 
+/*  Reads the TTL attribute of an item of DynamoDB, which expires only by a number of seconds that
+ *  is at most five years old. Returns ms since 1970; or 0 for any other value, and for a time more
+ *  than LIMIT_TTL_S ahead, as a number of milliseconds is. */
+uint64_t expiry_time_read_dynamodb (bytes_t json, uint64_t now_ms);
+
 /*  Returns true for UTC, for an offset such as +01:00, and for a name of this machine's time zone
  *  database, such as Europe/Berlin. */
 bool expiry_time_knows_zone (const char *zone);

@@ -201,9 +201,9 @@ static bool s_read_csv (text_import_t *self)
     if (line > 0)
         command_say ("%s, line %" PRIu64
                      ": the file seems to have backslash escapes, as PostgreSQL's COPY and `mysql "
-                     "-B` write them; nothing was imported. Export the table as CSV: in psql with "
-                     "`\\copy TABLE TO FILE CSV HEADER`, and for MySQL as import-export.md shows. "
-                     "If the backslashes are data, add --keep-backslashes",
+                     "-B` write them; nothing was imported. Export the table as import-export.md "
+                     "shows. If the backslashes are data, as in a file that COPY wrote with the "
+                     "option CSV, add --keep-backslashes",
                      self->name, line);
     return line == 0;
 }
