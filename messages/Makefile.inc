@@ -22,6 +22,7 @@ libmessages_a_SOURCES = \
 	%D%/codec_parts.h \
 	%D%/control.h \
 	%D%/endpoint.c %D%/endpoint.h \
+	%D%/escape.c %D%/escape.h \
 	%D%/key_list.c %D%/key_list.h \
 	%D%/limits.h \
 	%D%/memory.c %D%/memory.h \

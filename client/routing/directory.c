@@ -10,6 +10,7 @@
 #include "client/mode.h"
 #include "messages/certificate.h"
 #include "messages/endpoint.h"
+#include "messages/escape.h"
 #include "messages/memory.h"
 #include "routing_table.h"
 
@@ -284,6 +285,9 @@ static void s_append_way (const cw_client_t *client, affinity_answers_t answers,
                              : "; to use that cluster instead, make a new client with the nodes ";
     for (size_t i = 0; i < answers.count; i++) {
         const char *endpoint = client->links[i].endpoint;
+        char word[ESCAPE_WORD_BYTES (LIMIT_SENTENCE_BYTES)];
+        if (client_is_service (client) && strlen (endpoint) < LIMIT_SENTENCE_BYTES)
+            endpoint = escape_word (bytes_text (endpoint), word, sizeof word);
         size_t size = strlen (sentence), room = LIMIT_SENTENCE_BYTES - size;
         if (*answers.given[i].id && strlen (before) + strlen (endpoint) < room) {
             snprintf (sentence + size, room, "%s%s", before, endpoint);

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "messages/codec.h"
+#include "messages/escape.h"
 #include "store/bdb/log/control_file.h"
 #include "store/bdb/io/overlay.h"
 #include "store/identity_row.h"
@@ -31,8 +32,8 @@ typedef struct {
 
 static void s_keep (char name[LIMIT_NAME_BYTES + 1], bytes_t text)
 {
-    if (text.size > 0 && text.size <= LIMIT_NAME_BYTES && bytes_printable (text))
-        snprintf (name, LIMIT_NAME_BYTES + 1, "%.*s", (int) text.size, (const char *) text.data);
+    if (text.size > 0)
+        escape_text (text, name, LIMIT_NAME_BYTES + 1);
 }
 
 /*  Decodes a row of slots.db or members.db. Returns NULL, or the error. */

@@ -98,6 +98,16 @@ class Identity(ClusterCase):
         self.says(heir, "was not told to join", TAKES)
         self.assertEqual(*(ask(node, SECONDS, op="status")["cluster_id"] for node in (heir, founder)))
 
+    def test_the_advice_of_a_waiting_node_quotes_its_name(self) -> None:
+        cluster = self.new_cluster(1, n=1, r=1, w=1, partitions=PARTITIONS, seeds=seeds_all)
+        member = cluster.add(name="r&d")
+        cluster.set_seeds()
+        cluster.start()
+        member.stop()
+        empty = self.other("r&d", 1, cluster[0], at=member)
+        empty.launch()
+        self.says(empty, "`cartwheel remove 'r&d' --lose-data`", "remove r&d")
+
     def test_a_start_without_the_volume(self) -> None:
         """The member returns with all keys. Once it is removed, the waiting node joins."""
         cluster = self.begin(2, n=1)

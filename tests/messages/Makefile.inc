@@ -10,6 +10,7 @@ unit_tests += %D%/unit
 	%D%/test_certificate.c \
 	%D%/test_codec.c \
 	%D%/test_endpoint.c \
+	%D%/test_escape.c \
 	%D%/test_formats.c \
 	%D%/test_message.c \
 	%D%/test_number.c \

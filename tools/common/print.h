@@ -18,7 +18,7 @@
 char *print_text (bytes_t run, bool exact);
 /*  Writes the text of print_text to a file. */
 void print_escaped (FILE *file, bytes_t run, bool exact);
-/*  Like print_text, for a word of a command that is pasted into a shell: in quotes, if needed. */
+/*  Quotes a word of a command that is pasted into a shell (escape_word). The caller frees it. */
 char *print_word (bytes_t run);
 /*  Like print_text, but escapes all bytes outside printable ASCII. With `exact` it also escapes
  *  backslashes, so that the result is reversible. */

@@ -12,6 +12,7 @@
 #include "actors/runtime/system/host.h"
 #include "actors/runtime/system/log.h"
 #include "actors/runtime/config/preflight.h"
+#include "messages/escape.h"
 #include "store/bdb/log/control_file.h"
 #include "store/folder.h"
 #include "tools/common/atomic_file.h"
@@ -223,6 +224,8 @@ void default_config_announce (const char *file, const config_t *config)
 {
     const settings_t *settings = &config->settings;
     bool local = !config->reachable, alone = local && settings->seeds_count == 0;
+    char word[ESCAPE_WORD_BYTES (sizeof settings->client)];
+    escape_word (bytes_text (settings->client + strlen ("tcp://")), word, sizeof word);
     log_print ("\n"
                "%s%s %s clients at %s%s%s\n"
                "  its data         %s\n"
@@ -243,8 +246,8 @@ void default_config_announce (const char *file, const config_t *config)
                    "  cartwheel tour   shows what a cluster of three does when a node dies\n"
                    "For other machines, start it with --listen ADDRESS --secure.\n");
     else if (!local)
-        log_print ("To add a node, run this on another machine:\n  cartwheeld --join %s%s\n",
-                   settings->client + strlen ("tcp://"), config->secured ? " --secure" : "");
+        log_print ("To add a node, run this on another machine:\n  cartwheeld --join %s%s\n", word,
+                   config->secured ? " --secure" : "");
     if (config->secured)
         log_print (
             "A new node asks for the cluster's secret; `cartwheel secret show` prints it here.\n");

@@ -12,6 +12,7 @@
 #include "actors/gossip/join/identity.h"
 #include "actors/replica/metadata_store.h"
 #include "actors/runtime/system/host.h"
+#include "actors/runtime/system/log.h"
 #include "tools/common/archive.h"
 #include "core/key/object.h"
 #include "messages/memory.h"
@@ -315,7 +316,7 @@ static int s_open (export_t *self, const config_t *config, char *sentence)
                                   shard_folders_is_part (config->data, sentence)
                             : shards != 1;
     if (self->lacks_shard)
-        fprintf (stderr, "cartwheeld: %s\n", folder_pin_reveal (&config->pin, sentence));
+        log_print ("cartwheeld: %s\n", folder_pin_reveal (&config->pin, sentence));
     for (unsigned shard = 0; shard < LIMIT_SHARDS_COUNT && config->engine != ENGINE_MEMORY;
          shard++) {
         part_t *part = &self->parts[self->parts_count];

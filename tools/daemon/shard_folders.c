@@ -14,6 +14,7 @@
 #include "actors/runtime/node.h"
 #include "actors/runtime/config/preflight.h"
 #include "actors/runtime/config/shard_config.h"
+#include "actors/runtime/system/log.h"
 #include "core/ring.h"
 #include "store/bdb/log/control_file.h"
 #include "store/folder.h"
@@ -124,9 +125,9 @@ bool shard_folders_salvage (const config_t *node)
             folder_pin_close (&config->pin);
         config_destroy (&config);
         if (shards != 1)
-            fprintf (stderr, "cartwheeld: shard %u: %s\n", shard + 1, done ? "salvaged" : why);
+            log_print ("cartwheeld: shard %u: %s\n", shard + 1, done ? "salvaged" : why);
         else if (!done)
-            fprintf (stderr, "cartwheeld: %s\n", why);
+            log_print ("cartwheeld: %s\n", why);
         all = all && done;
     }
     if (all)

@@ -79,8 +79,8 @@ char *config_errors_quote (const char *text, char *out)
     size_t size = 0;
     const char *at = text;
     while (*at && size < CONFIG_ERRORS_QUOTE_BYTES - 16) {
-        size_t bytes = config_errors_character (at);
-        if (bytes == 0 || (unsigned char) *at < ' ' || *at == 0x7f) {
+        size_t bytes = utf8_shown ((const uint8_t *) at, strnlen (at, 4));
+        if (bytes == 0) {
             size += (size_t) snprintf (out + size, 5, "\\x%02x", (unsigned char) *at);
             at++;
         } else {

@@ -1,6 +1,7 @@
 /*  log.c - see log.h. */
 #include "log.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <limits.h>
 #include <poll.h>
@@ -11,6 +12,7 @@
 #include <unistd.h>
 
 #include "host.h"
+#include "messages/escape.h"
 #include "messages/secret_text.h"
 
 #define PATIENCE_MS 1000
@@ -43,15 +45,17 @@ static bool s_is_enabled (const log_t *self, level_t level)
     return level <= self->level;
 }
 
-/*  Quotes up to `max` bytes of the text into `to`, which holds 2 * most + 3. UTF-8 is kept;
- *  control characters become spaces. */
+/*  Escapes the text, and quotes up to `max` bytes of the result into `to`, which holds 2 * max + 3.
+ *  The backslash of \xNN is doubled like any other, because parsers of logfmt know no \x. */
 static void s_quote (char *to, const char *text, size_t max)
 {
+    char escaped[LIMIT_SENTENCE_BYTES + 1];
+    assert (max < sizeof escaped);
     *to++ = '"';
-    for (size_t i = 0; i < max && text[i]; i++) {
-        if (text[i] == '"' || text[i] == '\\')
+    for (const char *at = escape_text (bytes_text (text), escaped, max + 1); *at; at++) {
+        if (*at == '"' || *at == '\\')
             *to++ = '\\';
-        *to++ = (char) ((unsigned char) text[i] < ' ' || text[i] == 0x7f ? ' ' : text[i]);
+        *to++ = *at;
     }
     *to++ = '"';
     *to = '\0';
@@ -110,7 +114,15 @@ void log_print (const char *format, ...)
     va_start (arguments, format);
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
-    s_put (STDERR_FILENO, secret_text_hide (text), PRINT_MS);
+    bytes_t said = bytes_text (secret_text_hide (text));
+    char escaped[PIPE_BUF];
+    if (strchr (format, '\n') != strrchr (format, '\n'))
+        escape_lines (said, escaped, sizeof escaped);
+    else { /* No argument may add a line. */
+        said.size -= said.size > 0 && said.data[said.size - 1] == '\n';
+        memcpy (strchr (escape_text (said, escaped, sizeof escaped - 1), '\0'), "\n", 2);
+    }
+    s_put (STDERR_FILENO, escaped, PRINT_MS);
 }
 
 bytes_t log_event (const log_t *self, level_t level, const char *text)

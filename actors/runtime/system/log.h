@@ -3,7 +3,7 @@
  *      time=2026-03-01T12:00:00.123Z level=notice node="node1" thread=replica message="the message"
  *
  *  A line is one write (2), so lines of several threads and processes never mix. Its text may come
- *  from a socket, so control characters are replaced. All threads may share a log.
+ *  from a socket, so all that is not printable is escaped (escape.h). All threads may share a log.
  *
  *  A reader that has stopped must not stop the node. A line waits for room for a second. From then
  *  on, lines are dropped at once until there is room again, and a warning says how many.
@@ -30,7 +30,8 @@ void log_init (log_t *self, const char *node, level_t level);
 /*  Writes the line if its level is enabled. `who` is a role, or "main". */
 void log_write (const log_t *self, const char *who, level_t level, const char *text);
 
-/*  Prints a text shorter than PIPE_BUF to standard error, or drops it if the reader has stopped. */
+/*  Prints whole lines, shorter than PIPE_BUF together, to standard error, or drops them if the
+ *  reader has stopped. They are escaped. If the format is one line, so is the output. */
 void log_print (const char *format, ...) __attribute__ ((format (printf, 1, 2)));
 
 /*  The line as an event of topic `log` on the monitor stream; the caller owns it. Empty if the

@@ -80,8 +80,34 @@ Test (log, control_characters_and_length_are_bounded)
     s_read (&rig, text, sizeof text);
     cr_assert_eq (strchr (text, '\n'), text + strlen (text) - 1);
     cr_assert_null (strchr (text, '\033'));
-    cr_assert_not_null (strstr (text, "a b [2Jc x"));
+    cr_assert_not_null (strstr (text, "a\\\\x0ab\\\\x1b[2Jc\\\\x7fx"));
     cr_assert_lt (strlen (text), LIMIT_SENTENCE_BYTES + 200);
+}
+
+/*  A name may have U+009B, which a terminal takes for ESC [, or U+202E, which reverses the text. */
+Test (log, names_are_escaped_also_beyond_ascii)
+{
+    rig_t rig = s_rig (LEVEL_NOTICE);
+    snprintf (rig.log.node, sizeof rig.log.node, "é\xc2\x9b");
+    log_write (&rig.log, "main", LEVEL_NOTICE, "cluster \xe2\x80\xae\xff");
+    char text[512];
+    s_read (&rig, text, sizeof text);
+    cr_assert_str_eq (strstr (text, "node="), "node=\"é\\\\xc2\\\\x9b\" thread=main "
+                                              "message=\"cluster \\\\xe2\\\\x80\\\\xae\\\\xff\"\n");
+}
+
+Test (log, a_printed_name_adds_no_line_and_no_control_character)
+{
+    rig_t rig = s_rig (LEVEL_NOTICE);
+    int saved = dup (STDERR_FILENO);
+    dup2 (rig.log.fd, STDERR_FILENO);
+    log_print ("node %s\n", "a\nb\xc2\x9b");
+    log_print ("two\nlines %s\n", "\033");
+    dup2 (saved, STDERR_FILENO);
+    close (saved);
+    char text[512];
+    s_read (&rig, text, sizeof text);
+    cr_assert_str_eq (text, "node a\\x0ab\\xc2\\x9b\ntwo\nlines \\x1b\n");
 }
 
 Test (log, the_event_is_the_line)

@@ -167,6 +167,10 @@ class Files(harness.Case):
         self.export(link)  # which leads to nothing yet
         self.assertEqual(len(archive(self.path)), 40)
 
+    def test_the_advice_after_a_backup_quotes_its_folder(self):
+        copy = os.path.join(self.exports, "r&d copy")
+        self.assertIn("`cartwheeld --verify '%s'`" % copy, Ran("--node", self.node.client_endpoint, "backup", copy).out.decode())
+
     def test_a_pipe_and_standard_output(self):
         """Also with the program of the node, in a copy of its folder."""
         copy = os.path.join(self.exports, "copy")

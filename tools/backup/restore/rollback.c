@@ -67,16 +67,11 @@ static bool s_has_files (const char *path)
     return found;
 }
 
-/*  Appends a word, quoted for a shell if needed. */
-static void s_quote (buffer_t *line, const char *word)
+static void s_append_word (buffer_t *line, const char *text)
 {
-    static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
-                                "/._-:,+=@";
-    const char *quote = word[strspn (word, plain)] ? "'" : "";
-    buffer_print (line, " %s", quote);
-    for (; *word; word++)
-        buffer_print (line, *word == '\'' ? "'\\'%c" : "%c", *word);
-    buffer_print (line, "%s", quote);
+    char *word = print_word (bytes_text (text));
+    buffer_print (line, " %s", word);
+    free (word);
 }
 
 static void s_print_undo (const rollback_t *self)
@@ -89,13 +84,13 @@ static void s_print_undo (const rollback_t *self)
     char *other = print_format ("%.*s.redo", (int) size, path);
     buffer_t line;
     buffer_init (&line, SIZE_MAX);
-    s_quote (&line, path);
+    s_append_word (&line, path);
     buffer_print (&line, " --at end --undo");
-    s_quote (&line, other);
+    s_append_word (&line, other);
     for (size_t i = 0; i < sizeof repeated / sizeof *repeated; i++)
         for (size_t k = 0; (value = options_nth (&self->options, repeated[i], k)); k++) {
-            s_quote (&line, repeated[i]);
-            s_quote (&line, value);
+            s_append_word (&line, repeated[i]);
+            s_append_word (&line, value);
         }
     fprintf (stderr, "to undo this, run: cartwheel import%.*s\n", (int) line.size, line.data);
     buffer_clear (&line);

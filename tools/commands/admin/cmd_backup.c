@@ -31,11 +31,12 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     backup_reply_t copied;
     command_exit_t result = command_decode (client, status, &reply, &backup_reply_schema, &copied);
     if (result == COMMAND_DONE) {
-        char *size = print_bytes (copied.bytes);
+        char *size = print_bytes (copied.bytes), *word = print_word (bytes_text (folder));
         fprintf (options->json ? stderr : stdout,
                  "%s are in %s on the node's machine; to check the backup, run `cartwheeld "
                  "--verify %s` there\n",
-                 size, folder, folder);
+                 size, word, word);
+        free (word);
         free (size);
         codec_clear (&backup_reply_schema, &copied);
     }

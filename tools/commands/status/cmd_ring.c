@@ -183,7 +183,7 @@ static void s_print_regions (const tally_ring_t *tally)
             first++;
         if (first != node || node->region.size == 0)
             continue;
-        char *name = print_text (node->region, false), *client = print_text (node->client, false);
+        char *name = print_text (node->region, false), *client = print_word (node->client);
         if (tally->shown[i])
             printf ("region %s: shown above\n", name);
         else if (bytes_equal (node->region, tally->rings->region))

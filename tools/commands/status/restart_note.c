@@ -1,10 +1,13 @@
 /*  restart_note.c - see restart_note.h. */
 #include "restart_note.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "client/node_list.h"
 #include "gateway_note.h"
+#include "tools/cli/key.h"
+#include "tools/common/print.h"
 #include "warnings.h"
 
 static const char *s_text (const json_t *map, const char *name)
@@ -46,10 +49,15 @@ static void s_note_service (json_t *warnings, const json_t *view, const json_t *
 /*  Several nodes may have seen the same token. */
 static void s_note_token (json_t *warnings, const json_t *token)
 {
+    bytes_t user = key_read (s_text (token, "user")); /* print_json has escaped it. */
+    char *name = print_text (user, false), *word = print_word (user);
     json_t *warning = json_sprintf (
         "a client uses a token of the user %s whose addresses (%s) are all gone, so it cannot "
         "start again with that token alone; give it a new one from `cartwheel user rotate %s`",
-        s_text (token, "user"), s_text (token, "addresses"), s_text (token, "user"));
+        name, s_text (token, "addresses"), word);
+    bytes_clear (&user);
+    free (name);
+    free (word);
     bool known = false;
     for (size_t i = 0; i < json_array_size (warnings); i++)
         known |= json_equal (json_array_get (warnings, i), warning);

@@ -10,6 +10,8 @@ from commands import Ran
 from harness import wait_for
 from secure import SECONDS, Secure, TokenClient, new_secret
 
+USER = r"r&d\anna"  # Advice must quote this name, and keep its bytes.
+
 
 def warnings_of(text):
     return [line for line in text.splitlines() if line.startswith("warning:")]
@@ -52,7 +54,7 @@ class Tokens(harness.Case):
         self.cluster = cluster = self.enterContext(Secure(1))
         cluster.give(new_secret())
         cluster.up()
-        self.token, self.other = (cluster.must("user", "add", name) for name in ("shop", "idle"))
+        self.token, self.other = (cluster.must("user", "add", name) for name in (USER, "idle"))
         cluster.add(harness.node_endpoints())
         cluster.set_seeds()
         cluster.give(cluster.secret)
@@ -67,7 +69,8 @@ class Tokens(harness.Case):
 
     def expect_warning(self, address, node):
         [warning] = wait_for(lambda: self.warnings_after_use(self.token, node), "the warning", SECONDS, pause=0.3)
-        self.assertIn("token of the user shop whose addresses (%s) are all gone" % address, warning)
+        self.assertIn("token of the user %s whose addresses (%s) are all gone" % (USER, address), warning)
+        self.assertIn("`cartwheel user rotate '%s'`" % USER, warning)
 
     def test_the_node_has_left(self):
         self.cluster.must("leave", timeout=60000)
@@ -77,8 +80,8 @@ class Tokens(harness.Case):
         wait_for(lambda: self.cluster.run("status", node=1, token=self.token).status == 0, "the restart", SECONDS, pause=0.3)
         self.expect_warning(self.cluster[0].client_endpoint, 1)
         self.assertNotIn("stale_tokens", json.loads(self.cluster.must("status", "--json", node=1, token=self.token)))
-        fresh = self.cluster.must("user", "rotate", "shop", node=1)
-        self.cluster.must("user", "remove", "shop", "--old", node=1)
+        fresh = self.cluster.must("user", "rotate", USER, node=1)
+        self.cluster.must("user", "remove", USER, "--old", node=1)
         self.assertEqual(self.warnings_after_use(fresh), [])
 
     @unittest.skipUnless(releases.LAST, "the last release is not built: make last-release")
@@ -87,7 +90,7 @@ class Tokens(harness.Case):
         cluster[1].stop()
         cluster[1].program = releases.LAST
         cluster.up()
-        for token in self.token, *(cluster.must("user", "rotate", "shop", node=node) for node in (0, 1)):
+        for token in self.token, *(cluster.must("user", "rotate", USER, node=node) for node in (0, 1)):
             for node in 0, 1:
                 cluster.must("put", "cart", "milk", node=node, token=token)
 
