@@ -157,7 +157,7 @@ class Manual(harness.Case):
     def test_it_has_each_warning_and_error(self):
         sources = ""
         for files in ("core/*.[ch]", "core/key/*.[ch]", "actors/*/*.[ch]", "actors/*/*/*.[ch]", "store/*.[ch]", "store/*/*.[ch]", "store/*/*/*.[ch]",
-                      "tools/daemon/cartwheeld.c", "tools/daemon/first_bytes.c", "tools/daemon/listen_option.c", "tools/daemon/supervisor.c"):
+                      "tools/daemon/cartwheeld.c", "tools/daemon/listen_option.c", "tools/daemon/stray_log.c", "tools/daemon/supervisor.c"):
             for path in sorted(glob.glob(os.path.join(SOURCE, files))):
                 with open(path, encoding="utf-8") as file:
                     sources += file.read()

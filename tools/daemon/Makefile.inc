@@ -15,7 +15,9 @@ cartwheeld_SOURCES = \
 	%D%/shard_backup.c %D%/shard_backup.h \
 	%D%/shard_folders.c %D%/shard_folders.h \
 	%D%/shard_process.c %D%/shard_process.h \
+	%D%/stray_log.c %D%/stray_log.h \
 	%D%/supervisor.c %D%/supervisor.h \
+	%D%/zmtp_scanner.c %D%/zmtp_scanner.h \
 	tools/cli/connect.c tools/cli/connect.h \
 	tools/cli/contact.c tools/cli/contact.h \
 	tools/cli/interrupt.c tools/cli/interrupt.h \

@@ -4,15 +4,12 @@
  *  TCP probe like a client that gives up its greeting. syscall_shim.c shows this module the bytes,
  *  so a build without the shim notices neither kind of client.
  *
- *  Any thread may call these functions.
+ *  stray_log.h logs the clients of other protocols. Any thread may call these functions.
  */
 #ifndef CARTWHEEL_FIRST_BYTES_H
 #define CARTWHEEL_FIRST_BYTES_H
 
-#include <stdint.h>
 #include <sys/types.h>
-
-#include "messages/limits.h"
 
 void first_bytes_accept (int file);
 /*  To be called before any descriptor is closed. */
@@ -20,9 +17,5 @@ void first_bytes_close (int file);
 /*  Takes the result of any recv, and returns it. If a connection ends within ZeroMQ's greeting, it
  *  returns -1 with INPUT_BROKE_OFF in errno. */
 ssize_t first_bytes_received (int file, const void *data, ssize_t got);
-
-/*  Writes the next log line that is due about clients of another protocol. Returns false if none
- *  is. */
-bool first_bytes_line (uint64_t now_us, char text[LIMIT_SENTENCE_BYTES]);
 
 #endif

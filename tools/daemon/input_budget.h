@@ -1,45 +1,54 @@
-/*  input_budget.h - bounds the memory of large requests that libzmq reads from clients.
+/*  input_budget.h - bounds the memory of what libzmq reads from the connections of each port.
  *
- *  libzmq bounds the messages of each connection, but reads from all connections at once. So 1,200
- *  clients with 1 MB each would take 1.2 GB before the coordinator could refuse one request.
+ *  libzmq does not bound the parts of a message, the subscriptions, or the sum of all connections.
+ *  So syscall_shim.c shows this module each byte before libzmq gets it. Each port has its own
+ *  bounds, so that clients never hold up members. A message counts until the port's actor next
+ *  finds its socket empty. A slow node delays ordinary requests, but keeps their connections.
  *
- *  libzmq reads the body of a large message with calls of recv that ask for all its missing bytes.
- *  tools/daemon/syscall_shim.c reports those calls here. The bytes count until the coordinator has
- *  taken the message. Above the budget, connections in the middle of a large message are paused.
- *  They are resumed in order, a few at a time. Small requests and peers never wait.
- *
- *  While connections are paused, one that stalls in the middle of a message is closed.
- *
- *  There is one budget for the process. Any thread may call these functions.
+ *  - A *large* frame is reserved at its header, before libzmq allocates it. Above the budget, it
+ *    waits for its turn. While frames wait, a connection that stalls in a large one is closed.
+ *  - Small frames have a budget of the same size. Above it, a connection is read only once until
+ *    the socket is empty again.
+ *  - *Surplus* is what no request has: parts beyond the envelope, and subscriptions. It cannot wait
+ *    for its turn, because it may never end. A connection that adds too much is closed.
+ *  - A port takes as many connections as fit into a quarter of the node's memory.
  */
 #ifndef CARTWHEEL_INPUT_BUDGET_H
 #define CARTWHEEL_INPUT_BUDGET_H
 
-#include <stddef.h>
-#include <stdint.h>
+#include <sys/types.h>
 
-/*  core/memory_share.h scales this to the node's memory. Resumed connections may add a quarter. */
-#define INPUT_BUDGET_BYTES (128u << 20)
-#define INPUT_BUDGET_DESCRIPTORS_COUNT 65536u /* higher descriptors are not counted */
+#include "actors/runtime/net/input_hooks.h"
 
-/*  The connections that this listening socket accepts count against the budget. */
-void input_budget_listen (int listener, uint64_t memory_bytes);
-void input_budget_accept (int listener, int file);
+/*  core/memory_share.h scales this to the node's memory. The last frame may pass it. */
+#define INPUT_BUDGET_BYTES (64u << 20)
+#define INPUT_BUDGET_MIN_BYTES (8u << 20)
+#define INPUT_BUDGET_SURPLUS_BYTES (4u << 20)
+#define INPUT_BUDGET_DESCRIPTORS_COUNT 65536u /* A connection with a higher one is refused. */
+
+extern const input_hooks_t input_budget_hooks;
+
+/*  The descriptor listens. It belongs to the port that this thread is binding, if any. */
+void input_budget_listen (int listener);
+/*  Returns false if the port is full. The caller then closes `file`. */
+bool input_budget_accept (int listener, int file);
 /*  To be called before any descriptor is closed. */
 void input_budget_close (int file);
 
-/*  Returns true if a recv of `size` bytes is part of a client's large message. Only then are the
- *  next two functions called. */
-bool input_budget_counts (int file, size_t size);
-/*  Returns true if a recv that counts may be made now. Otherwise the connection is paused. */
-bool input_budget_admits (int file, size_t size);
-void input_budget_received (int file, size_t bytes);
+/*  Returns true for a connection of a port. Only its I/O thread of libzmq calls the next three
+ *  functions for it. Any thread may call the others. */
+bool input_budget_watches (int file);
+/*  Returns how many of `size` bytes a recv may ask for, and may overwrite `buffer`. At 0, the
+ *  connection is paused. At -1, recv must fail with the errno that is set. */
+ssize_t input_budget_allowance (int file, void *buffer, size_t size);
+/*  Takes the bytes of that recv. Returns false if libzmq must get an error instead. */
+bool input_budget_received (int file, const void *data, size_t size);
+/*  Takes a frame that libzmq has decrypted as a CURVE server. The address of the key tells the
+ *  connection: a new one belongs to the connection that this thread has read last. */
+void input_budget_decrypted (const void *key, const uint8_t *plain, size_t size);
 
 /*  Resumes the calling thread's next paused connection and returns it, or -1 if none may resume.
  *  Sets `waiting` if any connection is paused; the caller then asks again within milliseconds. */
 int input_budget_resume (bool *waiting);
-
-/*  Frees the budget of a request that the coordinator has read; SIZE_MAX means all. */
-void input_budget_taken (size_t bytes);
 
 #endif

@@ -32,7 +32,7 @@ struct client_socket {
     drop_counters_t *drops;
     client_table_t *clients;
     connection_limit_t *limit;
-    input_hooks_t input;
+    input_t input;
     bool has_curve;
     zmq_msg_t identity; /* of the current message */
     /* where the reply to the current message goes */
@@ -54,7 +54,7 @@ client_socket_t *client_socket_new (listen_t listen, uint64_t value_bytes, drop_
     self->handle = zsock_resolve (self->socket);
     self->drops = drops;
     self->flag = streq (listen.setting, ZAP_SPARE) ? SPARE_FLAG : 0;
-    self->input = listen.limits ? listen.limits->input : (input_hooks_t){0};
+    self->input = listen.input;
     self->has_curve = listen.curve != NULL;
     self->clients = client_table_new (socket_share (listen, LIMIT_REPLIES_BYTES));
     uint64_t min = value_bytes + 1024 * 1024;
@@ -90,6 +90,9 @@ client_socket_t *client_socket_new_spare (listen_t listen, const keyring_t *keyr
                             .addresses = listen.addresses,
                             .curve = socket_new_keys (keyring),
                             .limits = listen.limits,
+                            .input = {.hooks = listen.input.hooks,
+                                      .port = INPUT_SPARE,
+                                      .memory_bytes = listen.input.memory_bytes},
                             .late = true};
     if (spare.endpoint)
         return client_socket_new (spare, value_bytes, drops, why);
@@ -128,6 +131,11 @@ void *client_socket_handle (client_socket_t *self)
 connection_limit_t *client_socket_limit (client_socket_t *self)
 {
     return self->limit;
+}
+
+const input_t *client_socket_input (const client_socket_t *self)
+{
+    return &self->input;
 }
 
 static bytes_t s_view (zmq_msg_t *frame)
@@ -221,8 +229,7 @@ client_socket_outcome_t client_socket_next (client_socket_t *self, event_t *even
         return s_is_backed_up (self, event) ? CLIENT_SOCKET_DROPPED : CLIENT_SOCKET_EVENT;
     }
     if (socket_receive (self->handle, &self->identity) < 0) {
-        if (self->input.taken)
-            self->input.taken (SIZE_MAX);
+        input_drained (&self->input);
         return CLIENT_SOCKET_EMPTY;
     }
     /* The parts of one message arrive together, so the rest can be read at once. */
@@ -248,8 +255,6 @@ client_socket_outcome_t client_socket_next (client_socket_t *self, event_t *even
             "a request must be one frame after the empty delimiter; this message has more";
         return CLIENT_SOCKET_EVENT;
     }
-    if (self->input.taken)
-        self->input.taken (zmq_msg_size (&self->body));
     event->kind = EVENT_REQUEST;
     event->key = s_key (self, &self->body); /* goes with the frame */
     event->has_guessable_id = zmq_msg_size (&self->identity) < SOCKET_ID_BYTES;

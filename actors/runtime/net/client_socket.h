@@ -39,6 +39,7 @@ void client_socket_destroy (client_socket_t **self_p);
 /*  The ZeroMQ socket, for a poll. */
 void *client_socket_handle (client_socket_t *self);
 connection_limit_t *client_socket_limit (client_socket_t *self);
+const input_t *client_socket_input (const client_socket_t *self);
 
 typedef enum {
     CLIENT_SOCKET_EMPTY,

@@ -37,7 +37,6 @@ struct connection_limit {
     rlim_t reserve; /* descriptors that must stay free */
     int held[QUEUE_MAX + HELD_MORE];
     size_t held_count;
-    connection_limit_kind_t kind;
     bool shut;
     atomic_bool was_shut;      /* at some time, so a connection may have inherited that */
     atomic_int refusal;        /* 0, or the errno with which the kernel first refused to shut it */
@@ -146,9 +145,6 @@ static void s_pass_packets (int fd)
 
 static void s_notice (connection_limit_t *self, int event, uint32_t value)
 {
-    if (event == ZMQ_EVENT_LISTENING && self->kind == CONNECTION_LIMIT_CLIENTS &&
-        self->all->input.listen)
-        self->all->input.listen ((int) value, self->all->memory_bytes);
     if (event == ZMQ_EVENT_LISTENING && self->listener < 0)
         self->listener = (int) value;
     else if (event == ZMQ_EVENT_LISTENING && self->further_count < LIMIT_ADDRESSES_COUNT) {
@@ -262,7 +258,6 @@ connection_limit_t *connection_limit_new (void *socket, connection_limit_kind_t 
     self->reserve = (RESERVE + (share < RESERVE_MAX ? share : RESERVE_MAX)) /
                     (kind == CONNECTION_LIMIT_PEERS ? 2 : 1);
     s_hold (self);
-    self->kind = kind;
     self->alone = CONNECTION_LIMITS_NONE;
     self->all = listen.limits ? listen.limits : &self->alone;
     pthread_mutex_lock (&self->all->mutex);

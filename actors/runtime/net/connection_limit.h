@@ -18,7 +18,6 @@
 
 #include <pthread.h>
 
-#include "input_hooks.h"
 #include "socket.h"
 
 /*  The limit of one socket. It shuts the socket with a filter that drops all packets. Recent
@@ -33,7 +32,6 @@ typedef struct connection_limits {
     pthread_mutex_t mutex; /* for the list, and for what each limit has shut and holds */
     connection_limit_t *first;
     uint64_t memory_bytes; /* as in setup_t; constant */
-    input_hooks_t input;   /* constant */
 } connection_limits_t;
 
 #define CONNECTION_LIMITS_NONE ((connection_limits_t) {.mutex = PTHREAD_MUTEX_INITIALIZER})

@@ -174,10 +174,14 @@ int socket_bind (void *self, listen_t listen, char *why)
         zsock_set_rcvhwm (self, (int) (fitting > FRAMES_MIN ? fitting : FRAMES_MIN));
     if (listen.curve)
         s_require_curve (self, listen);
-    if (s_bind_addresses (self, listen, why) != 0)
-        return -1;
-    return listen.local && *listen.local ? s_bind (self, listen, "listen/local", listen.local, why)
-                                         : 0;
+    if (listen.input.hooks)
+        listen.input.hooks->bind (&listen.input);
+    int result = s_bind_addresses (self, listen, why);
+    if (result == 0 && listen.local && *listen.local)
+        result = s_bind (self, listen, "listen/local", listen.local, why);
+    if (listen.input.hooks)
+        listen.input.hooks->bind (NULL);
+    return result;
 }
 
 void socket_expect (void *self, const curve_t *curve, const void *key, size_t size)

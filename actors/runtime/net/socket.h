@@ -6,6 +6,7 @@
 
 #include "address_set.h"
 #include "core/user_table.h"
+#include "input_hooks.h"
 
 /*  A node's CURVE keys and ZeroMQ context. Each node has its own context, because a context has one
  *  ZAP handler (zap.h). It never changes, so all threads may read it. NULL: no encryption. */
@@ -32,6 +33,7 @@ typedef struct {
     struct connection_limits *limits; /* of the node's sockets; NULL: this is its only one */
     const char *local;                /* a second endpoint, listen/local; NULL or empty: none */
     const address_set_t *addresses;   /* or NULL */
+    input_t input;
     bool again; /* this process has just closed the port, which libzmq frees in the background */
     bool late;  /* The node has served, so an address that the machine has lost is no error. */
 } listen_t;

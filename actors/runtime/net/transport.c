@@ -583,6 +583,12 @@ zmq_pollitem_t *transport_items (transport_t *self, size_t *count)
     return self->items;
 }
 
+void transport_report_idle_port (const transport_t *self)
+{
+    if (self->router && self->items[ITEM_INBOX + 1].revents == 0)
+        input_drained (&self->options.peers.input);
+}
+
 /*  The next message of the inbox. The current batch is read to its end, because a poll would not
  *  report its rest. */
 static message_t *s_next_here (transport_t *self)
@@ -604,6 +610,8 @@ static message_t *s_next_there (transport_t *self, zmq_pollitem_t *item)
     while (!message && self->taken < LIMIT_DRAIN_MESSAGES) {
         if (!s_receive (self, item->socket, routed, &message)) {
             poll_drained (item);
+            if (routed)
+                input_drained (&self->options.peers.input);
             break;
         }
         self->taken++;

@@ -73,6 +73,8 @@ void transport_flush_peers (transport_t *self);
  *  caller's. Valid until the next call. */
 #define TRANSPORT_SPARE 4
 zmq_pollitem_t *transport_items (transport_t *self, size_t *count);
+/*  To be called right after that poll: input_drained, if the ROUTER has nothing. */
+void transport_report_idle_port (const transport_t *self);
 /*  When that poll must end, in the time of host_now_us; UINT64_MAX: at any time. */
 uint64_t transport_wake_us (const transport_t *self);
 

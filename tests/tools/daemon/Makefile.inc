@@ -9,8 +9,11 @@ unit_tests += %D%/unit
 	tools/daemon/listen_option.c
 if SYSCALL_SHIM
 %C%_unit_SOURCES += \
+	%D%/test_input_budget.c \
 	%D%/test_syscall_shim.c \
 	tools/daemon/first_bytes.c \
 	tools/daemon/input_budget.c \
-	tools/daemon/syscall_shim.c
+	tools/daemon/stray_log.c \
+	tools/daemon/syscall_shim.c \
+	tools/daemon/zmtp_scanner.c
 endif

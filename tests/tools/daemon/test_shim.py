@@ -69,7 +69,8 @@ class Shim(harness.Case):
     def test_switch_passes_signals_to_the_kernel(self):
         root = os.path.abspath(SOURCE)
         sources = [os.path.join(root, name) for name in (
-            "tools/daemon/syscall_shim.c", "tools/daemon/first_bytes.c", "tools/daemon/input_budget.c", "actors/runtime/system/host.c")]
+            "tools/daemon/syscall_shim.c", "tools/daemon/first_bytes.c", "tools/daemon/input_budget.c", "tools/daemon/stray_log.c",
+            "tools/daemon/zmtp_scanner.c", "actors/runtime/system/host.c")]
         library = os.path.join(self.folder, "shim.so")
         built = self.run_in("cc", "-D_GNU_SOURCE", "-shared", "-fPIC", "-I", root, "-o", library, *sources, "-ldl")
         self.assertEqual(built.returncode, 0, built.stdout)
