@@ -135,10 +135,9 @@ step_t permission_check (coordinator_t *self, op_t op, const request_t *request,
     const user_row_t *user = *user_p = user_table_find (&self->access.tokens, event->key);
     bool known = user != NULL || bytes_equal (event->key, keyring->operator_key);
     bool offered = keyring->stage == KEYS_OFFERED;
-    bool certified = offered && (self->has_certificates
-                                     ? key_list_has (&self->allowed_keys.clients, event->key) ||
-                                           key_list_has (&self->allowed_keys.operators, event->key)
-                                     : event->key.size == 0);
+    bool certified =
+        offered && (self->has_certificates ? key_list_has_client (&self->allowed_keys, event->key)
+                                           : event->key.size == 0);
     const char *why = NULL, *lack = user != NULL ? s_lack (user, s_rules[op], request->key) : NULL;
     if (!known && !certified)
         return reply_refusal_for (self, event->client, request->id, effects, REASON_UNKNOWN_TOKEN,

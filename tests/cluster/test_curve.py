@@ -323,6 +323,23 @@ class Curve(harness.Case):
         self.assertTrue(stream.poll(15000))
         self.assertEqual(stream.recv_multipart()[0], b"stats")
 
+    def test_a_removed_certificate_loses_its_subscription(self):
+        node = self.cluster[1]
+        self.admit("stranger", "clients")
+        self.reread([node])
+        gone, stays = (self.client_of(name, node, socket="monitor") for name in ("stranger", "shop"))
+        for client in gone, stays:
+            client.socket.subscribe("stats")
+            self.assertTrue(client.enters(KNOCK_SECONDS))
+        self.dismiss("stranger", "clients")
+        self.reread([node])
+        self.assertTrue(gone.watch.poll(1000 * KNOCK_SECONDS), "the subscription goes on")
+        self.assertTrue(stays.watch.poll(1000 * KNOCK_SECONDS))
+        while stays.socket.poll(0):
+            stays.socket.recv_multipart()
+        self.assertTrue(stays.socket.poll(1000 * KNOCK_SECONDS), "the other subscriber has not returned")
+        self.assertFalse(gone.enters(0.3))
+
     def test_the_program_finds_the_monitor_stream(self):
         node = self.cluster[0]
         process = start("monitor", "stats", "--node", node.client_endpoint, "--certificate", self.certificates["shop"],

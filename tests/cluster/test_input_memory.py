@@ -4,8 +4,6 @@
 
 Each node may take only CAP more memory than it has after its start, and aborts beyond that.
 """
-import contextlib
-import ctypes
 import os
 import resource
 import socket
@@ -22,7 +20,6 @@ from secure import Secure, TokenClient, new_secret
 MB = 1024 * 1024
 CAP = 250 * MB
 STALL_SECONDS = 2  # of input_budget.c
-PTRACE_DETACH, PTRACE_SEIZE, PTRACE_INTERRUPT, WAIT_ALL = 17, 0x4206, 0x4207, 0x40000000
 
 
 def frame(body, flags=0):
@@ -69,21 +66,6 @@ class InputMemory(harness.Case):
         self.addCleanup(client.ends.close, 0)
         self.addCleanup(client.socket.disable_monitor)
         return client
-
-    @contextlib.contextmanager
-    def stopped(self, node, name):
-        """Stops one thread of the node."""
-        libc = ctypes.CDLL(None, use_errno=True)
-        thread, = [int(task.name) for task in Path("/proc/%d/task" % node.process.pid).iterdir()
-                   if (task / "comm").read_text().strip() == name]
-        if libc.ptrace(PTRACE_SEIZE, thread, None, None) != 0:
-            self.skipTest("ptrace: " + os.strerror(ctypes.get_errno()))
-        libc.ptrace(PTRACE_INTERRUPT, thread, None, None)
-        os.waitpid(thread, WAIT_ALL)
-        try:
-            yield
-        finally:
-            libc.ptrace(PTRACE_DETACH, thread, None, None)
 
     def test_each_port_ends_a_message_without_end(self):
         node = self.open_node()
@@ -134,7 +116,7 @@ class InputMemory(harness.Case):
         token = cluster.must("user", "add", "reports", "--read-only")
         clients = [self.connect(node, token) for _ in range(20)]
         large, small = (zmq.Frame(pack({"op": "put", "key": b"cart", "value": bytes(size)})) for size in (MB, 3000))
-        with self.stopped(node, "coordinator"):
+        with node.thread_paused("coordinator"):
             for client in clients:
                 for request in [small, large] * 15:
                     client.socket.send_multipart([b"", request], copy=False)

@@ -1,6 +1,7 @@
 /*  user_report.c - see user_report.h. */
 #include "user_report.h"
 
+#include "command.h"
 #include "tools/common/print.h"
 
 static json_t *s_uses (const token_status_list_t *tokens)
@@ -34,4 +35,17 @@ json_t *user_report_describe (const user_status_t *user)
     if (HAS (user_status, user, uses))
         json_object_set_new (shown, "uses", s_uses (&user->uses));
     return shown;
+}
+
+bool user_report_confirms_removal (const user_reply_t *reply)
+{
+    for (size_t i = 0; i < reply->pending.count; i++) {
+        bytes_t name = reply->pending.items[i].name;
+        command_say ("%.*s has not confirmed the removal, and may still accept the removed tokens",
+                     (int) name.size, name.data);
+    }
+    if (reply->pending.count > 0)
+        command_say ("all other members refuse them. If such a node is only cut off, stop it. "
+                     "Repeat this command when each of them is back, or removed from the cluster");
+    return reply->pending.count == 0;
 }

@@ -1,4 +1,4 @@
-/*  user_report.h - a user as JSON, for `cartwheel user list` and the dashboard. */
+/*  user_report.h - what commands and the dashboard say about users. */
 #ifndef CARTWHEEL_USER_REPORT_H
 #define CARTWHEEL_USER_REPORT_H
 
@@ -9,5 +9,9 @@
 /*  Returns a new object. The Redis database is split from the prefixes, as in `user add`. It has
  *  the tokens' last uses if the node has told them. */
 json_t *user_report_describe (const user_status_t *user);
+
+/*  Returns true if all members have confirmed a removal of tokens. Otherwise it names the others on
+ *  standard error, and says what to do. The command must then fail. */
+bool user_report_confirms_removal (const user_reply_t *reply);
 
 #endif

@@ -2,7 +2,9 @@
 #include "peer_sockets.h"
 
 #include "cut_connections.h"
+#include "messages/certificate.h"
 #include "messages/endpoint.h"
+#include "messages/key_list.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "actors/runtime/system/host.h"
@@ -133,12 +135,11 @@ static void s_close (peer_sockets_t *self, size_t i)
     self->items[i] = self->items[--self->count];
 }
 
-static void s_clear_keys (peer_sockets_t *self)
+static void s_clear_keys (public_key_list_t *keys)
 {
-    for (size_t i = 0; i < self->keys.count; i++)
-        bytes_clear (&self->keys.items[i].key);
-    free (self->keys.items);
-    self->keys = (public_key_list_t){.count = 0};
+    for (size_t i = 0; i < keys->count; i++)
+        bytes_clear (&keys->items[i].key);
+    free (keys->items);
 }
 
 void peer_sockets_destroy (peer_sockets_t **self_p)
@@ -148,7 +149,7 @@ void peer_sockets_destroy (peer_sockets_t **self_p)
         return;
     while (self->count > 0)
         s_close (self, self->count - 1);
-    s_clear_keys (self);
+    s_clear_keys (&self->keys);
     free (self->items);
     free (self);
     *self_p = NULL;
@@ -213,11 +214,21 @@ static void s_connect (peer_socket_t *self, bytes_t key)
 
 /* ---- trying keys and addresses ---- */
 
+/*  Returns true if the list has the key, which may be bytes or text. */
+static bool s_lists (const public_key_list_t *keys, bytes_t key)
+{
+    char text[CERTIFICATE_KEY_CHARS + 1];
+    if (key.size != LIMIT_PUBLIC_KEY_BYTES)
+        return key_list_has (keys, key);
+    certificate_encode (key.data, text);
+    return key_list_has (keys, bytes_text (text));
+}
+
 /*  The key to try next; empty when all were. */
 static bytes_t s_candidate (const peer_socket_t *self)
 {
     const public_key_list_t *keys = &self->dealers->keys;
-    size_t known = self->key.size > 0;
+    size_t known = self->key.size > 0 && s_lists (keys, self->key);
     size_t index = self->dealers->next ? self->tried / 2 : self->tried;
     if (self->curve && self->curve->shared)
         return bytes_view (self->curve->public_key,
@@ -330,13 +341,26 @@ void peer_sockets_reject (peer_sockets_t *self, size_t i)
     self->items[i]->renew_us = host_now_us () + REST_US;
 }
 
-void peer_sockets_trust (peer_sockets_t *self, const public_key_list_t *keys)
+bool peer_sockets_trust (peer_sockets_t *self, const public_key_list_t *keys)
 {
-    s_clear_keys (self);
+    public_key_list_t before = self->keys;
+    bool removed = false;
+    for (size_t i = 0; i < before.count; i++)
+        removed |= !key_list_has (keys, before.items[i].key);
     self->keys.items = memory_new (keys->count, sizeof *self->keys.items);
     for (size_t i = 0; i < keys->count; i++)
         self->keys.items[i].key = bytes_copy (keys->items[i].key.data, keys->items[i].key.size);
     self->keys.count = keys->count;
+    for (size_t i = 0; i < self->count; i++) {
+        peer_socket_t *dealer = self->items[i];
+        bool changed = dealer->key.size > 0 && dealer->tried == 0
+                           ? s_lists (&before, dealer->key) != s_lists (keys, dealer->key)
+                           : removed;
+        if (changed && !dealer->suspended && socket_takes_certificates (dealer->curve))
+            s_reopen (dealer);
+    }
+    s_clear_keys (&before);
+    return removed;
 }
 
 void peer_sockets_rekey (peer_sockets_t *self, const curve_t *curve, bool both)

@@ -36,8 +36,9 @@ typedef struct {
 peer_sockets_t *peer_sockets_new (peer_sockets_options_t options);
 void peer_sockets_destroy (peer_sockets_t **self_p);
 
-/*  With CURVE: replaces the keys to try. */
-void peer_sockets_trust (peer_sockets_t *self, const public_key_list_t *keys);
+/*  With CURVE: replaces the keys to try, which are sorted (messages/key_list.h). With certificates,
+ *  no socket stays connected to another key. Returns true if one of the previous keys is gone. */
+bool peer_sockets_trust (peer_sockets_t *self, const public_key_list_t *keys);
 
 /*  Takes the keys of a new secret. With `both`, connections with the former keys stay, and a failed
  *  handshake is repeated with the other keys. */

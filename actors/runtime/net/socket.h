@@ -20,6 +20,12 @@ typedef struct curve {
     const struct curve *former; /* the keys before these; NULL: none, or no encryption */
 } curve_t;
 
+/*  Returns true if the certificates in the folders decide who may use sockets with these keys. */
+static inline bool socket_takes_certificates (const curve_t *curve)
+{
+    return curve && !curve->shared;
+}
+
 /*  The first returns the keys of the newest secret. The second returns those that all ports but the
  *  spare one use now, which are the former keys early in a change. NULL means no encryption. */
 const curve_t *socket_new_keys (const keyring_t *keyring);

@@ -193,9 +193,23 @@ void transport_close_idle (transport_t *self)
         peer_sockets_suspend (self->dealers, requests ? LIMIT_IDLE_REQUESTS_US : LIMIT_IDLE_US);
 }
 
-void transport_trust (transport_t *self, const allowed_keys_t *allowed_keys)
+/*  A ROUTER cannot close one connection. After this, each node must pass the ZAP handler again. */
+static int s_rebind (transport_t *self, const curve_t *curve, char *why)
 {
-    peer_sockets_trust (self->dealers, &allowed_keys->nodes);
+    connection_limit_destroy (&self->limit);
+    socket_close (&self->router);
+    self->options.peers.curve = curve;
+    self->options.peers.again = self->rebound = true;
+    return s_open_router (self, &self->options, why);
+}
+
+int transport_trust (transport_t *self, const allowed_keys_t *allowed_keys, char *why)
+{
+    const curve_t *curve = self->options.peers.curve;
+    bool removed = peer_sockets_trust (self->dealers, &allowed_keys->nodes);
+    return removed && self->router && socket_takes_certificates (curve)
+               ? s_rebind (self, curve, why)
+               : 0;
 }
 
 int transport_rekey (transport_t *self, const keyring_t *keyring, char *why)
@@ -204,11 +218,7 @@ int transport_rekey (transport_t *self, const keyring_t *keyring, char *why)
                         secret_change_tries_former (keyring->stage));
     if (!self->router || self->options.peers.curve == socket_port_keys (keyring))
         return 0;
-    connection_limit_destroy (&self->limit);
-    socket_close (&self->router);
-    self->options.peers.curve = socket_port_keys (keyring);
-    self->options.peers.again = self->rebound = true;
-    return s_open_router (self, &self->options, why);
+    return s_rebind (self, socket_port_keys (keyring), why);
 }
 
 /* ---- out ---- */

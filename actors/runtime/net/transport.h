@@ -51,8 +51,9 @@ void transport_learn (transport_t *self, const snapshot_t *snapshot);
 /*  In a large cluster, closes the connections that have been idle. Call it about once a second. */
 void transport_close_idle (transport_t *self);
 
-/*  Takes the keys of all nodes that have certificates. An unknown endpoint has one of these. */
-void transport_trust (transport_t *self, const allowed_keys_t *allowed_keys);
+/*  Takes the keys of all nodes that have certificates. An unknown endpoint has one of these. A
+ *  node whose key is gone loses its connections. The result is as in transport_rekey. */
+int transport_trust (transport_t *self, const allowed_keys_t *allowed_keys, char *why);
 
 /*  Gives the sockets the keys of the keyring's stage. Returns 0, or -1 with a sentence in `why` if
  *  the ROUTER cannot be bound again. */

@@ -42,7 +42,7 @@ struct zap {
     message_t *allowed_keys;
     void *zap;             /* REP */
     void *refused;         /* PULL, of zap_refused_t */
-    pthread_mutex_t mutex; /* for `access` */
+    pthread_mutex_t mutex; /* for `access` and `allowed_keys` */
     access_t access;
     atomic_int stage; /* of `access`, for the main thread */
     refusals_t counters[KINDS];
@@ -149,8 +149,7 @@ static bool s_may_enter (const zap_t *self, const char *setting, bytes_t key)
     const allowed_keys_t *allowed_keys = &self->allowed_keys->allowed_keys;
     if (kind == ZAP_NODES)
         return key_list_has (&allowed_keys->nodes, key);
-    return key_list_has (&allowed_keys->clients, key) ||
-           key_list_has (&allowed_keys->operators, key);
+    return key_list_has_client (allowed_keys, key);
 }
 
 static void s_text (zframe_t *frame, char *text, size_t size)
@@ -211,24 +210,6 @@ static void s_answer (zap_t *self)
 
 /* ---- the thread ---- */
 
-/*  Takes new allowed_keys from the pipe. False: the handler must end. */
-static bool s_command (zap_t *self, zsock_t *pipe)
-{
-    message_t *allowed_keys = NULL;
-    zmq_msg_t frame;
-    zmq_msg_init (&frame);
-    int size = socket_receive (zsock_resolve (pipe), &frame);
-    bool ends = size >= 0 && size != sizeof allowed_keys; /* $TERM */
-    if (size == sizeof allowed_keys) {
-        memcpy (&allowed_keys, zmq_msg_data (&frame), sizeof allowed_keys);
-        TSAN_TAKE (allowed_keys);
-        message_destroy (&self->allowed_keys);
-        self->allowed_keys = allowed_keys;
-    }
-    zmq_msg_close (&frame);
-    return !ends;
-}
-
 static void s_run (zsock_t *pipe, void *argument)
 {
     zap_t *self = argument;
@@ -242,9 +223,8 @@ static void s_run (zsock_t *pipe, void *argument)
     bool runs = true;
     while (runs) {
         if (zmq_poll (items, 3, s_pending (self)) < 0)
-            continue; /* a signal */
-        if (items[0].revents)
-            runs = s_command (self, pipe);
+            continue;                 /* a signal */
+        runs = items[0].revents == 0; /* The pipe brings only $TERM. */
         if (items[1].revents)
             s_answer (self);
         if (items[2].revents)
@@ -278,8 +258,10 @@ zap_t *zap_new (const curve_t *curve, const prefix_t *prefix, const log_t *log,
 void zap_learn (zap_t *self, const message_t *allowed_keys)
 {
     message_t *copy = message_copy (allowed_keys);
-    TSAN_GIVE (copy);
-    zmq_send (zsock_resolve (thread_pipe (self->thread)), &copy, sizeof copy, 0);
+    pthread_mutex_lock (&self->mutex);
+    message_destroy (&self->allowed_keys);
+    self->allowed_keys = copy;
+    pthread_mutex_unlock (&self->mutex);
 }
 
 void zap_tell (const access_t *access)

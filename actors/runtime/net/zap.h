@@ -26,7 +26,7 @@ zap_t *zap_new (const curve_t *curve, const prefix_t *prefix, const log_t *log,
 /*  To be called after the last socket is closed. */
 void zap_destroy (zap_t **self_p);
 
-/*  Replaces the certificates. Existing connections stay. */
+/*  Replaces the certificates, from the next connection on. The actors end existing ones. */
 void zap_learn (zap_t *self, const message_t *allowed_keys);
 
 /*  Gives a new keyring and tokens to the handler that the keyring's curve_t names. They apply from

@@ -40,6 +40,10 @@ static void s_learn (const rig_t *rig, transport_t *transport, uint64_t node)
     snapshot_t snapshot = toys_snapshot (node, members, 2, rig->endpoints);
     for (size_t i = 0; i < 2; i++)
         members[i].public_key = bytes_view ((void *) rig->curve.public_key, LIMIT_PUBLIC_KEY_BYTES);
+    char text[CERTIFICATE_KEY_CHARS + 1], why[LIMIT_SENTENCE_BYTES];
+    certificate_encode (rig->curve.public_key, text);
+    const allowed_keys_t allowed_keys = {.nodes = {&(public_key_t){bytes_text (text)}, 1}};
+    cr_assert_eq (transport_trust (transport, &allowed_keys, why), 0);
     transport_learn (transport, &snapshot);
 }
 

@@ -405,6 +405,25 @@ class Node:
                 os.kill(pid, signal.SIGCONT)
         self.process.send_signal(signal.SIGCONT)
 
+    @contextlib.contextmanager
+    def thread_paused(self, name):
+        """Only the thread of this name stands still. Skips the test where ptrace is forbidden."""
+        seize, interrupt, detach, any_child = 0x4206, 0x4207, 17, 0x40000000
+        libc, tasks = ctypes.CDLL(None, use_errno=True), "/proc/%d/task" % self.process.pid
+
+        def has_name(task):
+            with contextlib.suppress(FileNotFoundError), open("%s/%s/comm" % (tasks, task)) as file:
+                return file.read().strip() == name
+        thread, = map(int, filter(has_name, os.listdir(tasks)))
+        if libc.ptrace(seize, thread, None, None) != 0:
+            raise unittest.SkipTest("ptrace: " + os.strerror(ctypes.get_errno()))
+        libc.ptrace(interrupt, thread, None, None)
+        os.waitpid(thread, any_child)
+        try:
+            yield
+        finally:
+            libc.ptrace(detach, thread, None, None)
+
     def shards(self):
         """The process ids of its shards that run, by their names. A node without shards has none."""
         found = {}

@@ -6,7 +6,7 @@ import shutil
 
 import harness
 import test_follow
-from commands import ABSENT, DONE, REFUSED, Ran, environment
+from commands import ABSENT, DONE, LATE, REFUSED, Ran, environment
 from following import Follower
 from secure import Secure, fields_of, new_secret
 
@@ -73,11 +73,26 @@ class Restoring(test_follow.Case):
 
 
 class Users(test_follow.Case):
-    def secure(self, secret):
-        cluster = self.enterContext(Secure(1))
+    def secure(self, secret, nodes=1):
+        cluster = self.enterContext(Secure(nodes))
         cluster.give(secret)
         cluster.up()
         return cluster
+
+    def test_an_import_with_removals_needs_all_members(self):
+        cluster = self.secure(new_secret(), 3)
+        cluster.must("user", "add", "gone")
+        cluster.must("user", "remove", "gone")
+        cluster.must("put", "cart", "milk")
+        follower = self.enterContext(Follower(cluster.nodes, environment={"CARTWHEEL_TOKEN": cluster.must("user", "add", "backup", "--operator")}))
+        restore = "import", follower.path, "--at", follower.moment(), "--merge"
+        follower.catch_up()
+        follower.kill()
+        cluster[2].stop()
+        ran = cluster.run(*restore)
+        self.assertEqual((ran.status, "node3 has not confirmed the removal" in ran.err), (LATE, True), ran)
+        cluster.up()
+        cluster.must(*restore)
 
     def test_tokens_work_after_a_total_loss(self):
         secret = new_secret()

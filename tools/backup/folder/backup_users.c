@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "client/clock.h"
+#include "tools/cli/user_report.h"
 #include "tools/common/print.h"
 
 #define REFUSED_MS 600000u /* A cluster without a secret has no users, but may get one later. */
@@ -159,10 +160,26 @@ static command_exit_t s_send (cw_client_t *client, const user_row_list_t *rows, 
     return command_fail (client, status);
 }
 
+/*  Asks all members to confirm the rows that the node has. This is done even if no row was new, so
+ *  that a repeated import succeeds only when its removals hold everywhere. */
+static command_exit_t s_confirm_removals (cw_client_t *client)
+{
+    answer_t answer;
+    bytes_t none = user_rows_encode ((user_row_list_t){0});
+    cw_status_t status = s_ask (&answer, client, "import", none);
+    bytes_clear (&none);
+    if (status != CW_OK)
+        return command_fail (client, status);
+    bool confirmed = user_report_confirms_removal (&answer.user);
+    answer_clear (&answer);
+    return confirmed ? COMMAND_DONE : COMMAND_LATE;
+}
+
 static command_exit_t s_restore (cw_client_t *client, user_table_t *present,
                                  const user_table_t *filed, bool dry, json_t *report)
 {
     user_table_t after = {0};
+    bool may_withdraw = present->rows.count > 0 && filed->rows.count > filed->tokens;
     user_row_list_t chosen = s_choose (present, filed), tokens = user_table_tokens (filed);
     command_exit_t result = dry ? COMMAND_DONE : s_send (client, &chosen, &after);
     size_t sent = s_count_users (&chosen, present);
@@ -179,6 +196,8 @@ static command_exit_t s_restore (cw_client_t *client, user_table_t *present,
         command_say ("warning: the cluster has another secret, so it has refused %zu of the users; "
                      "start it with the backup's secret, or add them again",
                      sent - restored);
+    if (result == COMMAND_DONE && may_withdraw && !dry)
+        result = s_confirm_removals (client);
     user_rows_shift (&chosen, chosen.count);
     user_table_clear (&after);
     return result;
