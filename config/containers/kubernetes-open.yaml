@@ -1,6 +1,7 @@
 # Three nodes. Without the Secret "cartwheel", each pod may read and write all keys.
 # Set each "image" to your own, and the StatefulSet's "replicas" to your number of nodes.
 # With a lower number, "kubectl apply" stops the further pods, also after a "kubectl scale".
+# Each node needs a host of its own. To let nodes share hosts, delete the line "affinity".
 # config/containers/render makes this file from the chart. See docs/operate/kubernetes.md.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -80,6 +81,7 @@ spec:
         app.kubernetes.io/name: cartwheel
     spec:
       terminationGracePeriodSeconds: 300
+      affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: cartwheel}}}]}}
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
@@ -155,4 +157,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: b8c335ca3f26c6c2
+# checksum: a5f80894dd627936

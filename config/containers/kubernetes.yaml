@@ -1,6 +1,7 @@
 # Three nodes and two Redis gateways. No node starts without the Secret "cartwheel".
 # Set each "image" to your own, and the StatefulSet's "replicas" to your number of nodes.
 # With a lower number, "kubectl apply" stops the further pods, also after a "kubectl scale".
+# Each node needs a host of its own. To let nodes share hosts, delete the line "affinity".
 # config/containers/render makes this file from the chart. See docs/operate/kubernetes.md.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -203,6 +204,7 @@ spec:
         app.kubernetes.io/name: cartwheel
     spec:
       terminationGracePeriodSeconds: 300
+      affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: cartwheel}}}]}}
       automountServiceAccountToken: false
       enableServiceLinks: false
       securityContext:
@@ -277,4 +279,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: 737eda4e27a2f06b
+# checksum: 5d0290aa554f17fe

@@ -96,6 +96,13 @@ class Manifests(harness.Case):
         self.assertEqual(secure, opened)
         self.assertNotIn("Secret", secure)
 
+    def test_nodes_share_a_host_only_by_choice(self):
+        nodes = read_manifest("kubernetes.yaml")["StatefulSet"]
+        self.assertEqual(nodes["spec"]["template"]["spec"].pop("affinity"), {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [
+            {"topologyKey": "kubernetes.io/hostname", "labelSelector": nodes["spec"]["selector"]}]}})
+        chosen = subprocess.check_output(["sed", "/podAntiAffinity/d", FOLDER / "kubernetes.yaml"])
+        self.assertIn(nodes, yaml.safe_load_all(chosen))
+
     def test_a_node_and_the_gateways_fit_the_place_of_a_node_of_0_9_0(self):
         kinds = {one["kind"]: one["spec"] for one in yaml.safe_load_all((FOLDER / "kubernetes.yaml").read_text())}
         pods = [kinds["StatefulSet"]] + [kinds["Deployment"]] * kinds["Deployment"]["replicas"]

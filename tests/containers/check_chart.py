@@ -37,9 +37,13 @@ class Chart(unittest.TestCase):
         shutil.copytree(pathlib.Path(SOURCE, "config/containers"), cls.folder, symlinks=True, dirs_exist_ok=True)
         cls.chart = cls.folder / "chart.tgz"
         subprocess.run(["bash", cls.folder / "render", "--pack", cls.chart], check=True)
+        # This copy takes the missing cluster for an empty one. check_rollouts.py has a real one.
+        cls.installable = shutil.copytree(cls.folder / "chart", cls.folder / "installable")
+        secrets = cls.installable / "templates/secrets.yaml"
+        secrets.write_text(secrets.read_text().replace('(lookup "v1" "Service" .Release.Namespace "")', '(dict "items" list)'))
 
-    def helm(self, values, *words):
-        return subprocess.run(["helm", *words, self.chart, "--namespace", "db", "--values", "-"], input=json.dumps({"image": "image:1"} | values),
+    def helm(self, values, *words, chart=None):
+        return subprocess.run(["helm", *words, chart or self.installable, "--namespace", "db", "--values", "-"], input=json.dumps({"image": "image:1"} | values),
                               capture_output=True, text=True, check=False)
 
     def render(self, values, *options, release="cartwheel"):
@@ -50,7 +54,7 @@ class Chart(unittest.TestCase):
 
     def test_lint(self):
         for values in {}, ALL:
-            done = self.helm(values, "lint", "--strict")
+            done = self.helm(values, "lint", "--strict", chart=self.chart)
             self.assertEqual(done.returncode, 0, done.stdout)
 
     def test_the_manifests_are_its_renderings(self):
@@ -67,7 +71,14 @@ class Chart(unittest.TestCase):
         self.assertEqual(client, {"REDIS_URL": "redis://:%s@cartwheel-redis.db.svc:6379" % own["CARTWHEEL_REDIS_PASSWORD"]})
 
     def test_an_existing_secret_makes_the_rendering_repeatable(self):
-        self.assertEqual(*(self.render(ALL | {"existingSecret": "mine"}) for _ in range(2)))
+        one, other = (self.helm(ALL | {"existingSecret": "mine"}, "template", "cartwheel", chart=self.chart) for _ in range(2))
+        self.assertEqual((one.returncode, one.stdout), (0, other.stdout), one.stderr)
+
+    def test_a_rendering_without_a_cluster_draws_no_secret(self):
+        for options in [], ["--is-upgrade"]:
+            done = self.helm({}, "template", *options, "shop", chart=self.chart)
+            self.assertEqual((done.returncode, done.stdout), (1, ""))
+            self.assertRegex(done.stderr, "shop-cartwheel and shop-cartwheel-client from pruning, and then set existingSecret=shop-cartwheel")
 
     def test_an_uninstall_keeps_secrets_and_the_backup(self):
         kept = [name for name, one in self.render(ALL).items() if one["metadata"].get("annotations") == {"helm.sh/resource-policy": "keep"}]

@@ -560,6 +560,11 @@ def second_release():
             run("helm uninstall trial --cascade foreground --wait")
 
 
+def apply_manifest(file):
+    """Applies the manifest with the guide's choice of shared hosts, because its namespace has only one."""
+    run(section("Without Helm").replace('sed "', 'sed "/podAntiAffinity/d;').replace("kubernetes.yaml", file))
+
+
 def manifest():
     """The last release runs from its own file, is scaled, takes the new one, and goes back."""
     with namespace("last"):
@@ -571,7 +576,7 @@ def manifest():
         keys = ["cart:%d" % number for number in range(20)]
         run("kubectl exec cartwheel-0 -- sh -ec 'for key in %s; do cartwheel --timeout 60000 put $key $key; done'" % " ".join(keys))
         token = run("kubectl exec cartwheel-0 -- cartwheel --timeout 60000 user add shop")
-        run(section("Without Helm"))
+        apply_manifest("kubernetes.yaml")
         runs("cartwheel:local", 4)
         assert run("kubectl exec cartwheel-3 -- printenv CARTWHEELD_NODE_MACHINE") == "h6"
         run("kubectl rollout status deployment/cartwheel-redis")
@@ -581,12 +586,15 @@ def manifest():
 
 
 def open_manifest():
-    """The same way there and back, without any Secret."""
+    """The same way there and back, without any Secret. Until sharing is chosen, the first new pod waits for a host."""
     read = "kubectl exec cartwheel-2 -- cartwheel --timeout 60000 get cart"
     with namespace("open"):
         apply_last("kubernetes-open.yaml", 3)
         run("kubectl exec cartwheel-0 -- cartwheel --timeout 60000 put cart milk")
-        run(section("Without Helm").replace("kubernetes.yaml", "kubernetes-open.yaml"))
+        run(section("Without Helm").replace("kubernetes.yaml", "kubernetes-open.yaml").replace("rollout status", "get"))
+        until("kubectl get pod cartwheel-2 -o 'jsonpath={.status.conditions[*].message}' | grep anti-affinity")
+        assert run(read.replace("cartwheel-2", "cartwheel-0")) == "milk"
+        apply_manifest("kubernetes-open.yaml")
         runs("cartwheel:local", 3)
         assert run(read) == "milk"
         apply_last("kubernetes-open.yaml", 3)

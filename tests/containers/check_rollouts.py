@@ -188,6 +188,19 @@ class Rollouts(unittest.TestCase):
             for top in self.top, pathlib.Path(SOURCE), self.top:
                 self.shell('kubectl apply -f "$file"', file=str(top / "config/containers" / name))
 
+    def test_the_secrets_of_a_rendering_outlive_its_upgrade(self):
+        sync = "helm template cartwheel %s -f values.yaml --no-hooks -n $namespace | kubectl apply -f - %s"
+        ways = {"labels": "--prune -l app.kubernetes.io/instance=cartwheel --prune-allowlist core/v1/Secret", "set": "--prune --applyset sync -n $namespace"}
+        self.environment |= {"KUBECTL_APPLYSET": "true", "namespace": self.namespace}
+        self.shell('helm install cartwheel "$chart" -f values.yaml --dry-run=server')  # The namespace is empty, but visible.
+        for name, way in ways.items():
+            with self.subTest(name):
+                self.shell("kubectl delete secret --all;" + sync % ('"$last"', way))
+                before = self.secret("cartwheel"), self.secret("cartwheel-client")
+                self.refused(sync % ('"$chart"', way), "from pruning, and then set existingSecret=cartwheel")
+                self.shell(section("A Secret of your own", skip=1) + sync % ('"$chart" --set existingSecret=cartwheel', way))
+                self.assertEqual((self.secret("cartwheel"), self.secret("cartwheel-client")), before)
+
     def test_a_parent_gains_an_alias_but_renames_none(self):
         upgrade = "helm upgrade --install shop shop --no-hooks --set sessions.image=image:1,carts.image=image:1,carts.nameOverride=carts,"
         self.shell("""mkdir -p shop/charts; cp -r "$last" shop/charts/cartwheel

@@ -10,6 +10,6 @@ LAST_RELEASE = pathlib.Path(SOURCE, "tests/releases/commits").read_text().split(
 UPGRADE = 'helm upgrade cartwheel "$chart" -f values.yaml '
 
 
-def section(heading, count=1):
-    """Returns the first blocks of commands after that heading."""
-    return "".join(re.findall(r"^```sh\n(.*?)^```", re.split(r"^#+ %s\n" % heading, PAGES, flags=re.M)[1], re.M | re.S)[:count])
+def section(heading, count=1, skip=0):
+    """Returns the first blocks of commands after that heading, without the first `skip`."""
+    return "".join(re.findall(r"^```sh\n(.*?)^```", re.split(r"^#+ %s\n" % heading, PAGES, flags=re.M)[1], re.M | re.S)[skip:skip + count])

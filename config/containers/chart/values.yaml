@@ -53,8 +53,8 @@ serviceAccount: # No pod needs rights in Kubernetes.
   annotations: {}
   automount: false
 
-# A Secret of yours, in place of the one that the chart makes. GIVE ONE IF YOU USE `helm template`, as
-# Argo CD does: each rendering would make a new secret. Its keys are:
+# A Secret of yours, in place of the one that the chart makes. `helm template` and Argo CD require it,
+# because each rendering would make a new secret. Its keys are:
 #   CARTWHEEL_SECRET          from `cartwheel secret new`
 #   CARTWHEEL_REDIS_PASSWORD  without it, the Redis gateways admit only users' tokens
 #   CARTWHEEL_HTTP_TOKEN      required with http.enabled

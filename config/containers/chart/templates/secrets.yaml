@@ -4,8 +4,11 @@
 {{- $keep := dict "helm.sh/resource-policy" "keep" }}
 {{- $s := ternary "" "s" (empty (include "cartwheel.tls" .)) }}
 {{- if not .Values.existingSecret }}
+{{- /* A cluster answers with a list, even if that is empty. Without a cluster, `lookup` gives nothing. */}}
+{{- if not (or (lookup "v1" "Secret" .Release.Namespace $name) (lookup "v1" "Service" .Release.Namespace "")) }}
+{{- fail (printf "This rendering cannot see the cluster, so each one would draw a new secret and new passwords. With `helm template` or Argo CD, set existingSecret to a Secret of your own. If this release runs already, first protect the Secrets %s and %[1]s-client from pruning, and then set existingSecret=%[1]s. See docs/operate/kubernetes.md#a-secret-of-your-own. For a trial of `helm install` or `helm upgrade`, use --dry-run=server." $name) }}
+{{- end }}
 ---
-# With `helm template`, set existingSecret: each rendering makes a new secret, which splits the cluster.
 apiVersion: v1
 kind: Secret
 metadata: {{- include "cartwheel.metadata" (dict "root" . "part" "node" "annotations" $keep) | nindent 2 }}
