@@ -22,6 +22,23 @@ uint64_t machines_id (const member_t *row)
     return id != 0 ? id : 1;
 }
 
+static bool s_is_loopback (bytes_t machine)
+{
+    char text[ENDPOINT_TEXT_BYTES];
+    endpoint_t endpoint;
+    if (machine.size == 0)
+        return false;
+    endpoint_write (text, machine, 1);
+    return bytes_equal (machine, bytes_text ("localhost")) ||
+           (!endpoint_parse (text, &endpoint) && endpoint_is_loopback (&endpoint));
+}
+
+bool machines_are_apart (const member_t *one, const member_t *other)
+{
+    bytes_t first = machines_of (one), second = machines_of (other);
+    return !bytes_equal (first, second) && !(s_is_loopback (first) && s_is_loopback (second));
+}
+
 bytes_t machines_node_name (const member_t *row)
 {
     return bytes_lend (row->shard_of.size > 0 ? row->shard_of : row->name);

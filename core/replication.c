@@ -23,6 +23,13 @@ replication_t replication_first (const identity_t *identity)
     return self;
 }
 
+one_copy_t replication_one_copy (const replication_t *self, const identity_t *identity)
+{
+    if (self->time > 0 || self->n != 1 || identity->one_copy > ONE_COPY_CHOSEN)
+        return ONE_COPY_CHOSEN;
+    return identity->one_copy;
+}
+
 static int s_order (uint64_t one, uint64_t other)
 {
     return (one > other) - (one < other);

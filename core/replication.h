@@ -17,6 +17,16 @@ typedef struct {
     factor_t regions[LIMIT_REGIONS]; /* those with replicas, sorted */
 } replication_t;
 
+/*  Why a cluster was founded with one copy of each key. The numbers are stored in the identity. */
+typedef enum {
+    ONE_COPY_INHERITED, /* The cluster has run on several machines with a release before 0.15.0. */
+    ONE_COPY_DEFAULT,   /* It began as a trial, and nobody has chosen n. */
+    ONE_COPY_CHOSEN     /* An operator has chosen n, which may also be larger. */
+} one_copy_t;
+
+/*  Returns that cause. `self` is the newest factor: any `replicas` is a choice. */
+one_copy_t replication_one_copy (const replication_t *self, const identity_t *identity);
+
 /*  The founder's. */
 replication_t replication_first (const identity_t *identity);
 

@@ -60,10 +60,12 @@ typedef struct {
     size_t join_hosts_count;
     bool join_manual; /* wait for the op `join` */
     bootstrap_mode_t bootstrap;
+    bool awaited;     /* A node on this machine has this one as a member (net/local_members.h). */
     bool made_secret; /* `cartwheeld --secure` may have made the secret, so members may lack it. */
     bool lose_data;   /* `cartwheeld --lose-data` (actors/gossip/last_copy.h) */
     uint32_t partitions;
     uint8_t n;
+    bool n_by_default; /* Nobody has chosen `n`: it is from the file that `cartwheeld` keeps. */
     uint8_t r;
     uint8_t w;
     policy_t policy;

@@ -42,4 +42,4 @@ EXTRA_DIST += \
 	%D%/README.md
 # Beside the others of its folder, which are pure: these have files, threads and a clock.
 libresolver_a_SOURCES = %D%/certificate_load.c %D%/credentials.c %D%/credentials.h \
-	%D%/resolver.c %D%/resolver.h %D%/text_file.c %D%/text_file.h
+	%D%/presence.c %D%/presence.h %D%/resolver.c %D%/resolver.h %D%/text_file.c %D%/text_file.h

@@ -82,7 +82,8 @@
     F (TEXT, region, 0, LIMIT_NAME_BYTES) /* of this node */ \
     F (U64, unconfirmed, 0, UINT64_MAX) /* the first of the `boots` that no member knows of */ \
     F (U64, unconfirmed_ms, 0, UINT64_MAX) /* when that process started; 0: not said */ \
-    F (U32, brand, 0, UINT32_MAX) /* of the actors since then (replica/write/minter.h); 0: none */
+    F (U32, brand, 0, UINT32_MAX) /* of the actors since then (replica/write/minter.h); 0: none */ \
+    F (U8, one_copy, 0, UINT8_MAX) /* one_copy_t (core/replication.h) */
 #define FIELDS_identity(F, L, R) /* a cluster's constants, and this node's identity */ \
     F (U64, cluster, 0, UINT64_MAX) /* random, drawn by the founder; 0: none yet */    \
     F (TEXT, cluster_name, 0, LIMIT_NAME_BYTES)                                        \

@@ -528,6 +528,12 @@ void cluster_state_set_unconfirmed (cluster_state_t *self, uint64_t boots, uint6
     self->identity.unconfirmed_ms = since_ms;
 }
 
+void cluster_state_set_one_copy (cluster_state_t *self, one_copy_t cause)
+{
+    self->identity.one_copy = (uint8_t) cause;
+    self->identity_queued = true;
+}
+
 void cluster_state_use (cluster_state_t *self, uint32_t capabilities)
 {
     self->identity.used = capabilities;

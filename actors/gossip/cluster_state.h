@@ -83,6 +83,7 @@ void cluster_state_queue_member (cluster_state_t *self, uint64_t node);
 void cluster_state_set_identity (cluster_state_t *self, uint64_t boots, bool adopted);
 /*  Notes the first start that no member has confirmed (incarnation.h); 0: there is none. */
 void cluster_state_set_unconfirmed (cluster_state_t *self, uint64_t boots, uint64_t since_ms);
+void cluster_state_set_one_copy (cluster_state_t *self, one_copy_t cause);
 /*  Queues an identity with the capabilities that are used (core/capabilities.h). */
 void cluster_state_use (cluster_state_t *self, uint32_t capabilities);
 

@@ -119,6 +119,18 @@ class LateMount(harness.Case):
         self.play(cluster[1], 2, [b"second"])
 
     def test_two_older_folders_keep_only_their_new_writes(self) -> None:
+        def accept_loss(_: Node, waiting: Node) -> None:
+            waiting.stop()
+            waiting.arguments = ["--lose-data"]
+            waiting.launch()
+        self.play_two_older_folders(accept_loss)
+
+    def test_an_older_folder_that_waits_joins_after_its_removal(self) -> None:
+        def remove(first: Node, waiting: Node) -> None:
+            self.run_on(first, "--timeout", "120000", "remove", waiting.name, "--lose-data")
+        self.play_two_older_folders(remove)
+
+    def play_two_older_folders(self, step) -> None:
         cluster = Cluster(3, durability="batch", settings={"store/engine": "bdb"})
         self.addCleanup(cluster.close)
         first, *late = cluster.nodes
@@ -142,11 +154,10 @@ class LateMount(harness.Case):
         # Their two newer folders may have had a write that node1 has missed, so the second node needs the operator.
         harness.wait_for(lambda: any("this node waits: " in node.errors() for node in late), "one of them to wait", END_SECONDS)
         [waiting] = [node for node in late if "this node waits: " in node.errors()]
-        waiting.stop()
-        waiting.arguments = ["--lose-data"]
-        waiting.launch()
+        step(first, waiting)
         for node in late:
             harness.wait_for(lambda: ask(first, op="get", key=node.name.encode(), r=3).get("values") == [b"tea"], "the write", END_SECONDS)
+        self.assertTrue(waiting.alive(), waiting.errors())
 
     def wait_without_volume(self, node: Node, words: str, *arguments: str, stdin=subprocess.DEVNULL) -> None:
         """Starts the node on an empty folder, and mounts its volume when it says that it waits."""

@@ -10,6 +10,9 @@
  *  perhaps with SECRET_NONE, or prints the error and returns -1. */
 int local_secret_find (secrets_t *secrets, bool files);
 
+/*  Prints that a command needs the secret, and where local_secret_find has looked for it. */
+void local_secret_say_missing (void);
+
 /*  Returns the nodes' security/spare: $CARTWHEELD_SECURITY_SPARE, or the default. If that variable
  *  is invalid, prints the error and returns 0. */
 uint16_t local_secret_spare (void);

@@ -15,4 +15,5 @@ libtools_a_SOURCES += \
 	%D%/redis_score.c %D%/redis_score.h \
 	%D%/resp.c %D%/resp.h \
 	%D%/secret_line.c %D%/secret_line.h \
+	%D%/secret_places.c %D%/secret_places.h \
 	%D%/timestamp.c %D%/timestamp.h

@@ -7,6 +7,7 @@ cartwheeld_SOURCES = \
 	%D%/exit_status.h \
 	%D%/first_bytes.c %D%/first_bytes.h \
 	%D%/folder_export.c %D%/folder_export.h \
+	%D%/greeting.c %D%/greeting.h \
 	%D%/input_budget.c %D%/input_budget.h \
 	%D%/join_option.c %D%/join_option.h \
 	%D%/listen_option.c %D%/listen_option.h \
@@ -25,7 +26,8 @@ cartwheeld_SOURCES = \
 	tools/common/atomic_file.c tools/common/atomic_file.h \
 	tools/common/descriptors.c tools/common/descriptors.h \
 	tools/common/host_address.c tools/common/host_address.h \
-	tools/common/init_process.c tools/common/init_process.h
+	tools/common/init_process.c tools/common/init_process.h \
+	tools/common/secret_places.c tools/common/secret_places.h
 if SYSCALL_SHIM
 cartwheeld_SOURCES += %D%/syscall_shim.c
 endif

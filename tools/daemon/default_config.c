@@ -10,9 +10,7 @@
 
 #include "actors/runtime/config/certificate_files.h"
 #include "actors/runtime/system/host.h"
-#include "actors/runtime/system/log.h"
 #include "actors/runtime/config/preflight.h"
-#include "messages/escape.h"
 #include "store/bdb/log/control_file.h"
 #include "store/folder.h"
 #include "tools/common/atomic_file.h"
@@ -127,13 +125,13 @@ bool default_config_in_use (const config_t *config, char *why)
     return true;
 }
 
-/*  Whether the folder has not been in a cluster yet. */
+/*  Whether the node will start without a cluster. */
 static bool s_is_new (const config_t *config)
 {
     load_rows_reply_t rows;
     bool is_new = preflight_rows (config->data, &rows) == 0 && rows.identity.cluster == 0;
     codec_clear (&load_rows_reply_schema, &rows);
-    return is_new;
+    return is_new || config->gives_way;
 }
 
 void default_config_follow_n (config_draft_t *draft)
@@ -218,38 +216,4 @@ int default_config_save (const config_draft_t *draft, const config_t *config, ch
     int result = atomic_file_commit (&output, "", draft->fresh, why);
     atomic_file_discard (&output);
     return result;
-}
-
-void default_config_announce (const char *file, const config_t *config)
-{
-    const settings_t *settings = &config->settings;
-    bool local = !config->reachable, alone = local && settings->seeds_count == 0;
-    char word[ESCAPE_WORD_BYTES (sizeof settings->client)];
-    escape_word (bytes_text (settings->client + strlen ("tcp://")), word, sizeof word);
-    log_print ("\n"
-               "%s%s %s clients at %s%s%s\n"
-               "  its data         %s\n"
-               "  its settings     %s\n"
-               "  fixed for ever   node/name = %s, node/region = %s, cluster/name = %s\n"
-               "  who has access   %s\n",
-               alone ? "A node for this machine alone" : "Node ", alone ? "" : settings->name,
-               settings->seeds_count > 0 ? "joins its cluster, and listens for" : "serves",
-               settings->client, *config->local ? " and " : "", config->local, config->pin.name,
-               file, settings->name, settings->region, settings->cluster,
-               config->secured ? "only clients with a token, from `cartwheel user add NAME`"
-               : config->curve ? "only clients with a certificate"
-               : local         ? "every user of this machine"
-                               : "anyone who reaches that address can read and write all keys");
-    if (alone)
-        log_print ("In another terminal, or from a program with `Client()`:\n"
-                   "  cartwheel put cart 'milk, bread' && cartwheel get cart\n"
-                   "  cartwheel tour   shows what a cluster of three does when a node dies\n"
-                   "For other machines, start it with --listen ADDRESS --secure.\n");
-    else if (!local)
-        log_print ("To add a node, run this on another machine:\n  cartwheeld --join %s%s\n", word,
-                   config->secured ? " --secure" : "");
-    if (config->secured)
-        log_print (
-            "A new node asks for the cluster's secret; `cartwheel secret show` prints it here.\n");
-    log_print ("Ctrl-C ends it; the data stays.\n\n");
 }

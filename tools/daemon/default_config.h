@@ -32,7 +32,5 @@ void default_config_replicate (config_draft_t *draft, const config_t *config);
 void default_config_remember (config_draft_t *draft, const config_t *config, bool hosts);
 /*  Writes the file if it is new or has changed. Returns 0 or -1. */
 int default_config_save (const config_draft_t *draft, const config_t *config, char *why);
-/*  Prints the node's endpoint, its data folder and the next steps on standard error. */
-void default_config_announce (const char *file, const config_t *config);
 
 #endif

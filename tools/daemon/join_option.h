@@ -23,9 +23,10 @@ typedef struct {
     int signals;               /* a signalfd, or -1 */
 } join_option_t;
 
-/*  `config` is the draft so far. Returns 0, or -1 with a sentence in `why` (LIMIT_SENTENCE_BYTES).
+/*  `config` is the draft so far. If its folder has an unused cluster, and the host is in another,
+ *  its `gives_way` is set. Returns 0, or -1 with a sentence in `why` (LIMIT_SENTENCE_BYTES).
  *  That is empty if SIGINT or SIGTERM came. */
-int join_option_apply (const join_option_t *option, config_draft_t *draft, const config_t *config,
+int join_option_apply (const join_option_t *option, config_draft_t *draft, config_t *config,
                        char *why);
 /*  Gives gossip the hosts, at which a member looks for the others if their addresses are new. */
 void join_option_add_hosts (settings_t *settings, const join_hosts_t *hosts);

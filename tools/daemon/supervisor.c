@@ -16,7 +16,7 @@
 #include "messages/memory.h"
 #include "store/folder.h"
 #include "tools/cli/interrupt.h"
-#include "default_config.h"
+#include "greeting.h"
 #include "exit_status.h"
 #include "shard_backup.h"
 #include "shard_folders.h"
@@ -312,9 +312,9 @@ static void s_tell_systemd (supervisor_t *self)
         if (self->ready || (self->shards[i].pid > 0 && !self->shards[i].tried))
             return;
     self->ready = true;
-    systemd_tell ("READY=1\nSTATUS=serving clients at %s", self->node->client);
+    greeting_tell_systemd (self->node);
     if (self->own_file)
-        default_config_announce (self->own_file, self->node);
+        greeting_print (self->own_file, self->node);
 }
 
 /*  Returns what follows `name` at the start of the text, or NULL. */

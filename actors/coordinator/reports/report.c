@@ -342,6 +342,10 @@ static void s_serve (coordinator_t *self, status_reply_t *status, label_t *pause
         replication_t wanted = replication_of (self->ring);
         GIVE (status_reply, status, replicas,
               replication_in (&wanted, ring_local_region (self->ring, 0)));
+        one_copy_t cause = replication_one_copy (&wanted, ring_identity (self->ring));
+        if (cause != ONE_COPY_CHOSEN)
+            GIVE (status_reply, status, one_copy,
+                  bytes_text (cause == ONE_COPY_DEFAULT ? "default" : "inherited"));
         GIVE (status_reply, status, machines, ring_survey_slots (self)->machines);
         if (self->host.advised_shards > 0)
             GIVE (machine_status, &status->machines, advised_shards, self->host.advised_shards);
@@ -581,6 +585,8 @@ step_t report_reply (coordinator_t *self, operation_t *operation, uint64_t now_u
         GIVE (stats, &stats, started, self->started_us / 1000);
         GIVE (stats, &stats, spreads,
               statistics_durations (&self->statistics, STATISTICS_EVENT_HISTOGRAMS));
+        if (self->ring == NULL)
+            GIVE (stats, &stats, no_cluster, true);
         effects_publish (effects, "stats", &stats_schema, &stats);
         codec_clear (&stats_schema, &stats);
     } else if (operation->op == OP_STATUS)

@@ -89,6 +89,7 @@ void statistics_report (const statistics_t *self, stats_t *stats)
         codec_mark (stats, i);
     OMIT (stats, stats, started);
     OMIT (stats, stats, spreads);
+    OMIT (stats, stats, no_cluster);
 }
 
 static void s_spread (const durations_t *durations, const char *op, latency_histogram_t *spread)

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "core/capabilities.h"
+#include "core/machines.h"
 #include "actors/gossip/admin_reply.h"
 #include "actors/gossip/hello.h"
 #include "placement.h"
@@ -26,6 +27,41 @@ static void s_write (gossip_t *self, const member_t *own, replication_t replicat
     if (row_member_valid (&row))
         cluster_state_offer_member (&self->table, &row);
     codec_clear (&member_schema, &row);
+}
+
+static one_copy_t s_one_copy (const gossip_t *self)
+{
+    const replication_t known = cluster_state_replication (&self->table);
+    return replication_one_copy (&known, &self->table.identity);
+}
+
+bool replication_factor_is_unchosen (const gossip_t *self)
+{
+    return s_one_copy (self) != ONE_COPY_CHOSEN;
+}
+
+static bool s_is_one_machine (const cluster_state_t *table)
+{
+    const member_t *first = NULL;
+    for (size_t i = 0; i < table->members_count; i++) {
+        const member_t *row = &table->members[i].newest;
+        if (row->state > MEMBER_LEAVING)
+            continue;
+        first = first != NULL ? first : row;
+        if (machines_are_apart (first, row))
+            return false;
+    }
+    return true;
+}
+
+void replication_factor_note_choice (gossip_t *self)
+{
+    if (s_one_copy (self) != ONE_COPY_INHERITED)
+        return;
+    if (!self->settings.n_by_default)
+        cluster_state_set_one_copy (&self->table, ONE_COPY_CHOSEN);
+    else if (s_is_one_machine (&self->table))
+        cluster_state_set_one_copy (&self->table, ONE_COPY_DEFAULT);
 }
 
 /*  The region's nodes up to that state. `name` gets the region's name, if it has had one. */
@@ -107,7 +143,8 @@ void replication_factor_ask (gossip_t *self, const admin_t *admin, effects_t *ef
         admin_reply (admin->request, STATUS_BAD_REQUEST, why, effects);
         return;
     }
-    if (known.time == 0 && replication_compare (&known, &wanted) == 0) {
+    if (known.time == 0 && replication_compare (&known, &wanted) == 0 &&
+        !replication_factor_is_unchosen (self)) {
         admin_reply (admin->request, STATUS_OK, "", effects);
         return;
     }
@@ -130,9 +167,13 @@ void replication_factor_follow (gossip_t *self, effects_t *effects)
     replication_t known = cluster_state_replication (&self->table);
     if (known.time > 0 || self->table.identity.first_n != 0)
         upgrade_use (self, CAPABILITY_REPLICAS);
-    if (known.time == 0 || own == NULL || gossip_has_left (self))
+    if (own == NULL || gossip_has_left (self))
         return;
-    if (known.time >= self->replicas.time)
+    if (s_one_copy (self) == ONE_COPY_DEFAULT && !self->settings.n_by_default)
+        known.time = 1; /* It loses against each `replicas`, which has no smaller time or n. */
+    else if (known.time == 0)
+        return;
+    else if (known.time >= self->replicas.time)
         s_reply (self, STATUS_OK, "", effects);
     replication_t told = {0};
     replication_merge (&told, &own->newest);

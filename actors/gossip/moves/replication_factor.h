@@ -18,7 +18,14 @@ typedef struct {
 /*  Refuses the request, or writes the factor into this node's row. The reply waits for the disk. */
 void replication_factor_ask (gossip_t *self, const admin_t *admin, effects_t *effects);
 
-/*  Rows have taken effect. Copies the newest factor into this node's row, and replies. */
+/*  The node has founded or resumed its cluster. If that has one copy and no cause for it yet, this
+ *  notes in the identity whether n was chosen. Several machines keep their ONE_COPY_INHERITED. */
+void replication_factor_note_choice (gossip_t *self);
+/*  Returns true if the cluster has one copy of each key, and no operator is known to want that. */
+bool replication_factor_is_unchosen (const gossip_t *self);
+
+/*  Rows have taken effect. Copies the newest factor into this node's row, and replies. If the
+ *  cluster has its one copy by default, a chosen cluster/n = 1 acts as `replicas 1`. */
 void replication_factor_follow (gossip_t *self, effects_t *effects);
 
 /*  Writes the rows that begin these steps. A step leaves one replica less to spare, so it waits

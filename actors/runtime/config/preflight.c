@@ -99,28 +99,31 @@ static int s_check_folder (const config_t *config, char *why)
     return -1;
 }
 
-int preflight_rows (const char *folder, load_rows_reply_t *rows)
+bool preflight_judge (const char *folder, load_rows_reply_t *rows, preflight_judge_fn *judge)
 {
     overlay_t overlay;
     char error[LIMIT_SENTENCE_BYTES];
-    int result = -1;
+    bool result = false;
     *rows = (load_rows_reply_t){0};
-    if (!control_file_exists (folder))
-        return 0;
-    if (folder_locked (folder))
-        return -1;
+    if (!control_file_exists (folder) || folder_locked (folder))
+        return false;
     if (overlay_open (&overlay, folder, error) == 0) {
         store_options_t options = {
             .folder = overlay.shadow, .cache_bytes = LOOK_CACHE_BYTES, .overlay = true};
         store_t *store = bdb_open (&options, error);
-        if (store && metadata_store_load (store, rows) == STORE_OK &&
-            metadata_store_find_orphans (store, rows) == STORE_OK)
-            result = 0;
+        result = store && metadata_store_load (store, rows) == STORE_OK &&
+                 metadata_store_find_orphans (store, rows) == STORE_OK &&
+                 (!judge || judge (store, rows));
         if (store)
             store_destroy (&store);
     }
     overlay_close (&overlay);
     return result;
+}
+
+int preflight_rows (const char *folder, load_rows_reply_t *rows)
+{
+    return preflight_judge (folder, rows, NULL) || !control_file_exists (folder) ? 0 : -1;
 }
 
 /*  Checks that the folder allows these credentials. An unusable secret is reported elsewhere, and
@@ -143,7 +146,7 @@ static int s_check_identity (const config_t *config, char *why)
 {
     load_rows_reply_t rows = {0};
     bool known = config->engine != ENGINE_MEMORY && preflight_rows (config->data, &rows) == 0 &&
-                 rows.identity.cluster != 0;
+                 rows.identity.cluster != 0 && !config->gives_way;
     bool agrees = (!known || identity_agrees (&rows.identity, &config->settings, why)) &&
                   s_check_security (config, &rows.users, why) == 0;
     codec_clear (&load_rows_reply_schema, &rows);

@@ -7,6 +7,7 @@
 #define CARTWHEEL_PREFLIGHT_H
 
 #include "config.h"
+#include "store/store.h"
 
 /*  Adds a line "FILE: section/name: what is wrong; what would be right" to `faults` for each fault.
  *  True if there is none. */
@@ -20,6 +21,11 @@ bool preflight_is_denied (const config_t *config);
  *  store. Returns 0, or -1 if the store is in use or unreadable. The caller clears `rows` in both
  *  cases. */
 int preflight_rows (const char *folder, load_rows_reply_t *rows);
+
+/*  Works as preflight_rows, and returns what `judge` says of the store and its rows. Returns false
+ *  if there is no store to judge. */
+typedef bool preflight_judge_fn (store_t *store, const load_rows_reply_t *rows);
+bool preflight_judge (const char *folder, load_rows_reply_t *rows, preflight_judge_fn *judge);
 
 /*  Checks that the process may open the files and sockets that a node needs; libzmq would abort
  *  otherwise. 0, or -1 with a sentence in `why` (LIMIT_SENTENCE_BYTES). */

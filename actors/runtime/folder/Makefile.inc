@@ -6,4 +6,5 @@ libactors_a_SOURCES += \
 	%D%/recovery_report.c %D%/recovery_report.h \
 	%D%/salvage_copy.c %D%/salvage_copy.h \
 	%D%/store_replacement.c %D%/store_replacement.h \
-	%D%/unclean_stop.c %D%/unclean_stop.h
+	%D%/unclean_stop.c %D%/unclean_stop.h \
+	%D%/unused_cluster.c %D%/unused_cluster.h

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "actors/runtime/config/preflight.h"
 #include "messages/memory.h"
 #include "store/folder.h"
 #include "store/salvage/members_file.h"
@@ -47,6 +48,17 @@ static load_rows_reply_t s_find (const char *folder, store_t *recovered)
     else
         members_file_scan (folder, s_row, &former);
     return former;
+}
+
+load_rows_reply_t former_members_peek (const char *folder)
+{
+    load_rows_reply_t rows =
+        folder_locked (folder) ? (load_rows_reply_t){0} : s_find (folder, NULL);
+    if (rows.identity.cluster != 0)
+        return rows;
+    codec_clear (&load_rows_reply_schema, &rows);
+    (void) preflight_rows (folder, &rows);
+    return rows;
 }
 
 /* ---- the file ---- */

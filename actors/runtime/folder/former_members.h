@@ -12,6 +12,10 @@
 #include "messages/message.h"
 #include "store/store.h"
 
+/*  Returns the identity and the members of a closed store as of its last checkpoint, which is
+ *  quick. If that has no cluster, it works as preflight_rows. The caller clears the result. */
+load_rows_reply_t former_members_peek (const char *folder);
+
 /*  Writes the file, and returns when it is on disk. Its rows come from `recovered`, which also has
  *  those that were only in the log. If that is NULL, they come from the closed store's file. If
  *  nothing is readable, the file records a cluster with unknown members. `outdated` says that the

@@ -11,6 +11,7 @@ libactors_a_SOURCES += \
 	%D%/failed_handshakes.c %D%/failed_handshakes.h \
 	%D%/fragments.c %D%/fragments.h \
 	%D%/input_hooks.h \
+	%D%/local_members.c %D%/local_members.h \
 	%D%/mailbox.c %D%/mailbox.h \
 	%D%/peer_sockets.c %D%/peer_sockets.h \
 	%D%/poll.c %D%/poll.h \

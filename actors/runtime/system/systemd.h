@@ -6,6 +6,9 @@
 #ifndef CARTWHEEL_SYSTEMD_H
 #define CARTWHEEL_SYSTEMD_H
 
+/*  The status of a node that waits for a cluster. */
+#define SYSTEMD_NO_CLUSTER "in no cluster yet; `cartwheel status` says what the node waits for"
+
 /*  Whether systemd wants notifications. */
 bool systemd_listens (void);
 /*  Whether systemd kills this process if WATCHDOG=1 does not come in time. */

@@ -85,6 +85,7 @@ class Join(Machines):
         one.says("anyone who reaches that address can read and write")
         self.assertIn("# mine", one.file.read_text())
         members = {"node1": "tcp://10.77.0.1:7101", "10.77.0.2-7101": "tcp://10.77.0.2:7101"}
+        wait_for(lambda: two.run(PROGRAM, "replicas", "1").returncode == 0, "the second machine", SECONDS, pause=0.2)
         self.assertEqual(two.healthy(2), members)
         self.assertEqual(two.status()["value_limit"], 2 << 20)
         for first, second in (("--listen", one.address), ("--join", one.address)), ((), ("--join", "10.77.0.2:9")), ((), ()):

@@ -5,6 +5,7 @@
 Each machine is a host of network.py. Skipped with a notice where that cannot be had.
 """
 import pathlib
+import re
 import shutil
 import unittest
 
@@ -42,6 +43,32 @@ class Rolling(Machines):
                 machine.launch(program, *words, *SMALL)
                 machine.healthy(3)
                 self.assertEqual(sorted(machine.command("keys").split()), keys)
+
+    def test_one_copy_stays_healthy_with_a_warning(self):
+        """The last release has grown a trial to two machines. Its trial on one machine needs a choice when it grows now."""
+        one, two, three = self.nodes
+        for machine in self.nodes:
+            machine.environment[TRUSTED] = "yes"
+        for machine in one, three:
+            machine.launch(releases.LAST, *SMALL)
+            machine.command("put", "cart", "milk")
+            machine.stop()
+        one.launch(releases.LAST, "--listen", one.address)
+        two.launch(releases.LAST, "--join", one.address)
+        one.healthy(2)
+        for program in harness.program(), releases.LAST, harness.program():
+            for machine in one, two:
+                machine.stop()
+                machine.launch(program)
+                machine.healthy(2)
+        self.assertRegex(two.command("status"), "\nwarning: each key has one copy.*`cartwheel replicas 3`")
+        two.command("replicas", "1")
+        wait_for(lambda: "warning: each key" not in one.command("status"), "the end of the warning", homes.SECONDS, pause=0.2)
+        three.start("--listen", three.address)
+        three.healthy(1)
+        other = homes.Machine(self, two.host)
+        other.start("--join", three.address)
+        wait_for(lambda: re.match("degraded.*2 of 2.*replicas 3", three.run(PROGRAM, "status").stdout), "the verdict", homes.SECONDS, pause=0.2)
 
     def without_files(self):
         return [("--listen", self.nodes[0].address), *[("--join", self.nodes[0].address)] * 2]

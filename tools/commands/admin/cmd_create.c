@@ -2,8 +2,10 @@
 #include <poll.h>
 #include <stdio.h>
 
+#include "client/call.h"
 #include "client/clock.h"
 #include "tools/cli/command.h"
+#include "tools/cli/local_secret.h"
 #include "tools/common/print.h"
 
 #define LISTENS_WITHIN_MS 10000u /* A script may have started the node a moment ago. */
@@ -16,7 +18,8 @@ static cw_status_t s_ask (const options_t *options, cw_client_t *client)
     uint64_t began_ms = clock_now_ms ();
     for (bool said = false;; poll (NULL, 0, PAUSE_MS)) {
         cw_status_t status = answer_ask (NULL, client, "create", NULL);
-        bool absent = status == CW_NO_NODE && !options_given (options, "--timeout");
+        bool absent = status == CW_NO_NODE && !options_given (options, "--timeout") &&
+                      !call_was_turned_away (client, status);
         uint64_t limit_ms = status == CW_UNAVAILABLE ? ANSWERS_WITHIN_MS
                             : absent                 ? LISTENS_WITHIN_MS
                                                      : 0;
@@ -49,6 +52,11 @@ static void s_print (const status_reply_t *status, bool json)
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     cw_status_t status = s_ask (options, client);
+    if (!options->certificate && call_was_turned_away (client, status)) {
+        local_secret_say_missing (); /* No token can exist before the cluster does. */
+        command_say ("a node with certificates needs --certificate and --server-key instead");
+        return COMMAND_REFUSED;
+    }
     if (status != CW_OK)
         return command_fail (client, status);
     answer_t answer;

@@ -43,11 +43,31 @@ void machine_note_write (FILE *out, const status_reply_t *status)
         fputs (", until slots have moved, or because zones come first", out);
 }
 
+bool machine_note_are_several (const status_reply_t *status)
+{
+    member_list_t rows = node_view_rows (status);
+    const member_t *first = NULL;
+    bool several = false;
+    for (const member_t *row = rows.items; row < rows.items + rows.count; row++) {
+        if (row->state > MEMBER_LEAVING)
+            continue;
+        first = first ? first : row;
+        several |= machines_are_apart (first, row);
+    }
+    free (rows.items);
+    return several;
+}
+
 void machine_note_print (FILE *out, const status_reply_t *status)
 {
     if (status->machines.spread)
         fprintf (out, "machines: %zu; replicas are spread over them\n",
                  node_view_count_machines (status));
+    if (bytes_equal (status->one_copy, bytes_text ("inherited")) &&
+        machine_note_are_several (status))
+        fputs ("warning: each key has one copy, so one lost disk loses keys; with three nodes or "
+               "more, run `cartwheel replicas 3`, or run `cartwheel replicas 1` to keep one copy\n",
+               out);
 }
 
 bytes_t machine_note_find_failed (const status_reply_t *status)

@@ -9,7 +9,11 @@
 /*  If a machine holds several replicas of some keys, writes "; ", that fact, and what to do. */
 void machine_note_write (FILE *out, const status_reply_t *status);
 
-/*  If the cluster spreads its replicas, prints a line that says so, and what that rules out. */
+/*  Returns true if the present members are on more than one machine. */
+bool machine_note_are_several (const status_reply_t *status);
+
+/*  If the cluster spreads its replicas, prints a line that says so. If several machines have kept
+ *  one copy of each key since an earlier release, prints a warning. */
 void machine_note_print (FILE *out, const status_reply_t *status);
 
 /*  Returns a view of a machine's name if it has several nodes, and just these are down. Else it is
