@@ -5,7 +5,9 @@ libclient_a_SOURCES = \
 	%D%/admin.c %D%/admin.h \
 	%D%/answer.c %D%/answer.h \
 	%D%/atomic.c \
+	%D%/blocking.c %D%/blocking.h \
 	%D%/call.c %D%/call.h \
+	%D%/call_job.c %D%/call_job.h \
 	%D%/certificate_file.c \
 	%D%/client.c %D%/client.h \
 	%D%/clock.c %D%/clock.h \
@@ -13,15 +15,18 @@ libclient_a_SOURCES = \
 	%D%/counter.c %D%/counter.h \
 	%D%/data.c %D%/data.h \
 	%D%/key_pager.c %D%/key_pager.h \
+	%D%/last_error.c %D%/last_error.h \
 	%D%/many.c %D%/many.h \
 	%D%/mode.h \
 	%D%/node_list.c %D%/node_list.h \
 	%D%/process.c %D%/process.h \
 	%D%/result.c \
 	%D%/sets.c \
+	%D%/setup.c \
 	%D%/short.c %D%/short.h \
 	%D%/single.c %D%/single.h \
 	%D%/spread.c %D%/spread.h \
+	%D%/start.c \
 	%D%/update.c
 EXTRA_DIST += \
 	%D%/README.md \
@@ -128,12 +133,12 @@ test_programs += %D%/examples/user_name
 
 # Our own programs hold a copy of the library (libclient.a), so that each runs from the build
 # folder. version-info is current:revision:age of libtool, not the version of the program:
-# CONTRIBUTING.md, The C library.
+# CONTRIBUTING.md, The C library. Threads run its code when they end, so dlclose must leave it.
 lib_LTLIBRARIES = libcartwheel.la
 libcartwheel_la_SOURCES = $(libclient_a_SOURCES) $(libresolver_a_SOURCES) $(libmessages_a_SOURCES)
 libcartwheel_la_CFLAGS = $(AM_CFLAGS)
 libcartwheel_la_LIBADD = $(SODIUM_LIBS) $(MSGPACK_LIBS) $(XXHASH_LIBS)
-libcartwheel_la_LDFLAGS = -pthread $(INSTRUMENT) -version-info 4:7:4 -export-symbols-regex '^cw_'
+libcartwheel_la_LDFLAGS = -pthread $(INSTRUMENT) -Wl,-z,nodelete -version-info 5:0:5 -export-symbols-regex '^cw_'
 
 # What a program that uses the library is built with: pkg-config's file, and its manual page under
 # the name of each function.
@@ -155,5 +160,6 @@ clients:
 .PHONY: clients
 
 include %D%/dispatch/Makefile.inc
+include %D%/loop/Makefile.inc
 include %D%/routing/Makefile.inc
 include %D%/transport/Makefile.inc

@@ -1,6 +1,6 @@
 /*  admin.c - inspection, membership, backup and background work. */
 #include "admin.h"
-#include "client/dispatch/dispatcher.h"
+#include "blocking.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -24,7 +24,7 @@ cw_status_t admin_ask (cw_client_t *self, const char *op, const request_t *reque
     error_reply_t head;
     call_t call = {.request = *request, .schema = &error_reply_schema, .reply = &head};
     GIVE (request, &call.request, op, bytes_text (op));
-    cw_status_t status = dispatcher_call (self, &call);
+    cw_status_t status = blocking_call (self, &call);
     if (call.frame.data)
         codec_clear (&error_reply_schema, &head);
     cw_reply_clear (reply);

@@ -1,7 +1,7 @@
 /*  answer.c - see answer.h. */
 #include "answer.h"
 
-#include "client/dispatch/dispatcher.h"
+#include "blocking.h"
 
 static const schema_t *const s_schemas[] = {
     &changes_reply_schema, &compact_reply_schema, &events_reply_schema, &inspect_reply_schema,
@@ -27,7 +27,7 @@ cw_status_t answer_ask (answer_t *self, cw_client_t *client, const char *op,
 {
     answer_t unwanted, *answer = self ? self : &unwanted;
     call_t call = answer_prepare (answer, op, request);
-    cw_status_t status = dispatcher_call (client, &call);
+    cw_status_t status = blocking_call (client, &call);
     answer->frame = call.frame;
     if (status != CW_OK || !self)
         answer_clear (answer);

@@ -5,9 +5,9 @@
  *  the time limit would cut short is not begun, because it could end as `unknown`.
  */
 #include <assert.h>
-#include <poll.h>
 #include <stdlib.h>
 
+#include "process.h"
 #include "single.h"
 
 typedef struct {
@@ -35,7 +35,9 @@ static cw_status_t s_attempt (atomic_t *self, bool *lost)
 {
     const cw_call_t get = {.op = CW_GET, .key = self->put.key, .options = self->put.options};
     cw_status_t status =
-        s_run (self, get, (cw_call_options_t){.field = self->more.field, .decided = true});
+        s_run (self, get,
+               (cw_call_options_t){
+                   .field = self->more.field, .decided = true, .quorum = self->more.quorum});
     *lost = false;
     if (status != CW_OK && status != CW_NOT_FOUND)
         return status;
@@ -71,13 +73,15 @@ static cw_status_t s_repeat (atomic_t *self)
         int pause_ms = hot_key_back_off_ms (&self->hot);
         if (pause_ms < 0 || now_ms + (uint64_t) pause_ms + needed_ms >= self->hot.deadline_ms)
             return call_fail (self->client, CW_TIMEOUT, HOT_KEY_LOST);
-        poll (NULL, 0, pause_ms);
+        process_pause ((uint32_t) pause_ms);
     }
 }
 
 static cw_status_t s_call (atomic_t *self, const cw_put_options_t *with, cw_result_t *result)
 {
+    PROCESS_DEFER_CANCEL;
     self->more = single_put_options (with);
+    self->more.quorum = call_quorum (self->client, self->more.quorum);
     cw_status_t status = s_repeat (self);
     if (!result || (status != CW_OK && status != CW_NOT_FOUND && status != CW_CHANGED))
         cw_result_clear (&self->last);

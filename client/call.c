@@ -11,41 +11,53 @@
 #include "messages/memory.h"
 #include "messages/secret_text.h"
 
+/* ---- errors ---- */
+
 cw_status_t call_fail (cw_client_t *client, cw_status_t status, const char *format, ...)
 {
+    char error[LAST_ERROR_CHARS];
     va_list arguments;
     va_start (arguments, format);
-    vsnprintf (client->error, sizeof client->error, format, arguments);
+    vsnprintf (error, sizeof error, format, arguments);
     va_end (arguments);
-    secret_text_hide (client->error);
-    client->reason = REASON_NONE;
+    call_set_error (client, REASON_NONE, secret_text_hide (error));
     return status;
+}
+
+void call_set_error (cw_client_t *client, reason_t reason, const char *error)
+{
+    last_errors_set (client->errors, reason, error);
 }
 
 void call_set_reason (cw_client_t *client, reason_t reason)
 {
-    client->reason = reason;
+    call_set_error (client, reason, last_errors_get (client->errors)->text);
 }
 
 reason_t call_reason (const cw_client_t *client)
 {
-    return client->error[0] ? client->reason : REASON_NONE;
+    return last_errors_get (client->errors)->reason;
 }
 
-void call_copy_text (char *text, size_t max_bytes, bytes_t message)
+/* ---- the limits of a call ---- */
+
+uint32_t call_timeout_ms (const cw_client_t *client, int timeout_ms)
 {
-    size_t size = message.size < max_bytes ? message.size : max_bytes - 1;
-    for (size_t i = 0; i < size; i++) {
-        uint8_t byte = message.data[i];
-        text[i] = (char) (byte < 0x20 || byte == 0x7f ? ' ' : byte);
-    }
-    text[size] = 0;
+    return (uint32_t) (timeout_ms > 0 ? timeout_ms : client->timeout_ms);
 }
 
 uint64_t call_deadline_ms (const cw_client_t *client, int timeout_ms)
 {
-    return clock_now_ms () + (uint64_t) (timeout_ms > 0 ? timeout_ms : client->timeout_ms);
+    return clock_now_ms () + call_timeout_ms (client, timeout_ms);
 }
+
+cw_quorum_t call_quorum (const cw_client_t *client, cw_quorum_t own)
+{
+    cw_quorum_t quorum = own != CW_QUORUM_LOCAL ? own : client->first->quorum;
+    return quorum == CW_QUORUM_EACH ? quorum : CW_QUORUM_ALWAYS_LOCAL;
+}
+
+/* ---- links ---- */
 
 size_t call_find_link (const cw_client_t *client, size_t first, const char *endpoint,
                        const uint8_t *key)
@@ -125,6 +137,18 @@ bool call_finds_nothing_at (const cw_client_t *client, const char *endpoint)
 {
     return client->given == 1 && strcmp (client->links[0].endpoint, endpoint) == 0 &&
            link_status (client->links).stage == ZMTP_UNCONNECTED;
+}
+
+/* ---- replies ---- */
+
+void call_copy_text (char *text, size_t max_bytes, bytes_t message)
+{
+    size_t size = message.size < max_bytes ? message.size : max_bytes - 1;
+    for (size_t i = 0; i < size; i++) {
+        uint8_t byte = message.data[i];
+        text[i] = (char) (byte < 0x20 || byte == 0x7f ? ' ' : byte);
+    }
+    text[size] = 0;
 }
 
 static cw_status_t s_read_status (call_t *call, const write_reply_t *head,

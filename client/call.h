@@ -1,4 +1,4 @@
-/*  call.h - one request, and what its reply means. dispatcher.h sends it. */
+/*  call.h - one request, and what its reply means. dispatcher.h has the rules of its tries. */
 #ifndef CARTWHEEL_CALL_H
 #define CARTWHEEL_CALL_H
 
@@ -11,7 +11,8 @@ typedef struct call {
     bool write;                        /* an unanswered try may have changed something */
     bool keyed;                        /* concerns request.key, so the key's homes are preferred */
     int timeout_ms;                    /* 0: the client's */
-    struct replace *replace;           /* for dispatcher_call: as in dispatch_t */
+    cw_quorum_t quorum;                /* for blocking_call: as in dispatch_t */
+    struct replace *replace;           /* likewise */
     absence_t *absence;                /* out: makes it a job with `before_write`; else NULL */
     const schema_t *schema;            /* of the reply */
     bool (*check) (const void *reply); /* tests for required fields; may be NULL */
@@ -42,8 +43,12 @@ bool call_leaves_doubt (cw_status_t status);
 /*  Whether this status is final, so that no other node is tried. */
 bool call_settles (cw_status_t status, bool write);
 
-/*  The end of a call that begins now. `timeout_ms` 0: the client's. */
+/*  The time-out and the end of a call that begins now. `timeout_ms` 0: the client's. */
+uint32_t call_timeout_ms (const cw_client_t *client, int timeout_ms);
 uint64_t call_deadline_ms (const cw_client_t *client, int timeout_ms);
+/*  Returns the quorum of a call that begins now and names `own`. It is not CW_QUORUM_LOCAL, so a
+ *  later cw_set_quorum does not change it. */
+cw_quorum_t call_quorum (const cw_client_t *client, cw_quorum_t own);
 
 /*  Returns the first link from `first` on that leads to this node, or SIZE_MAX. `key` counts only
  *  with CURVE, and not for a given link. */
@@ -73,10 +78,12 @@ bool call_is_refused (const cw_client_t *client);
 /*  Returns true if this is the only given endpoint, and nothing has accepted a connection there. */
 bool call_finds_nothing_at (const cw_client_t *client, const char *endpoint);
 
-/*  Sets the client's error, without a reason, and returns the status. */
+/*  Sets this thread's error on the client, without a reason, and returns the status. */
 cw_status_t call_fail (cw_client_t *client, cw_status_t status, const char *format, ...)
     __attribute__ ((format (printf, 3, 4)));
-/*  These set and return the reason of the client's error. */
+/*  Sets that error as it is. An empty one stands for success. */
+void call_set_error (cw_client_t *client, reason_t reason, const char *error);
+/*  These set and return the reason of that error. */
 void call_set_reason (cw_client_t *client, reason_t reason);
 reason_t call_reason (const cw_client_t *client);
 

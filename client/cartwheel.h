@@ -10,8 +10,8 @@
  *  cw_put replaces only the versions that its context covers. Other values remain as siblings until
  *  the application merges them, so no write is lost. cw_set reads first and replaces what it read.
  *
- *  Only one thread at a time may use a client. The library drops and counts malformed replies:
- *  nothing that a node sends can end the process. Running out of memory does end it.
+ *  All threads may share one client (see cw_client_t). The library drops and counts malformed
+ *  replies: nothing that a node sends can end the process. Running out of memory does end it.
  */
 #ifndef CARTWHEEL_CLIENT_H
 #define CARTWHEEL_CLIENT_H
@@ -53,6 +53,13 @@ typedef struct {
     size_t size;
 } cw_bytes_t;
 
+/*  Any number of threads may use one client at the same time, with every call. Their requests share
+ *  connections, so one client for the whole process is fastest. The library starts no thread for
+ *  requests: one of the waiting callers sends and receives for all. An event loop uses cw_start.
+ *
+ *  A callback runs with no lock held, and holds up only its own thread. No call is a cancellation
+ *  point, and none may be made in a signal handler. The child of a fork may use the client,
+ *  whatever other threads were doing. It opens connections of its own. */
 typedef struct cw_client cw_client_t;
 
 /*  Creates a client. `endpoints` lists nodes as [tcp://]HOST[:PORT], separated by spaces or commas.
@@ -65,10 +72,6 @@ typedef struct cw_client cw_client_t;
  *  `timeout_ms` (1 .. 3600000) limits each request, including all retries. Returns NULL with errno
  *  EINVAL if the time-out is out of range, or `endpoints` has no endpoint or more than 256. */
 cw_client_t *cw_new (const char *endpoints, int timeout_ms);
-
-/*  Like cw_new; for programs written for release 0.3.0, whose clients could share a ZeroMQ context.
- *  `zmq_context` is ignored: the library does not use libzmq. */
-cw_client_t *cw_new_in (void *zmq_context, const char *endpoints, int timeout_ms);
 
 #define CW_KEY_BYTES 32
 
@@ -85,9 +88,9 @@ typedef struct {
 int cw_read_certificate (cw_certificate_t *certificate, const char *file, bool own, char *why,
                          size_t size);
 
-/*  Like cw_new_in, for nodes with security/curve = yes. `own` is the client's certificate. Each
- *  node needs its public part in security/clients or security/operators. `nodes` has one
- *  certificate for each endpoint, in the same order. Both are copied.
+/*  Like cw_new, for nodes with security/curve = yes. `own` is the client's certificate. Each node
+ *  needs its public part in security/clients or security/operators. `nodes` has one certificate for
+ *  each endpoint, in the same order. Both are copied. `zmq_context` is ignored; pass NULL.
  *
  *  Also returns NULL if `nodes_count` differs from the number of endpoints, or, with ENOTSUP, if
  *  libsodium cannot start. A node does not reply to an unknown client, so calls get CW_NO_NODE. */
@@ -153,20 +156,27 @@ void cw_set_direct (cw_client_t *self, bool direct);
  *  cw_many sends its requests to the owners of their keys, where it can reach them. */
 void cw_set_discovery (cw_client_t *self, bool discovery);
 
-/*  In a cluster with regions, the regions in which a request needs its r or w replicas. */
+/*  In a cluster with regions, the regions in which a request needs its r or w replicas. Each struct
+ *  of further options has a `quorum` for its own call. There 0, which is CW_QUORUM_LOCAL, leaves
+ *  the choice to cw_set_quorum. */
 typedef enum {
-    CW_QUORUM_LOCAL, /* that of the node which serves it; the default */
-    CW_QUORUM_EACH   /* all; fails while one is cut off */
+    CW_QUORUM_LOCAL,       /* that of the node which serves it; the default */
+    CW_QUORUM_EACH,        /* all; fails while one is cut off */
+    CW_QUORUM_ALWAYS_LOCAL /* local, even if the client's default is CW_QUORUM_EACH */
 } cw_quorum_t;
 
-/*  Sets the quorum of the following reads, writes and listings. */
+/*  Sets the default quorum of the reads, writes and listings that begin later, in any thread. */
 void cw_set_quorum (cw_client_t *self, cw_quorum_t quorum);
 
-/*  Frees the client and sets the pointer to NULL. A node may still run an unanswered request. */
+/*  Frees the client and sets the pointer to NULL. No other thread may be in a call of it. It first
+ *  ends the open calls of cw_start without waiting, and calls their `done`: a write that was sent
+ *  ends as CW_UNKNOWN. A node may still run an unanswered request. */
 void cw_destroy (cw_client_t **self_p);
 
-/*  Describes the last request's failure and the remedy; empty after CW_OK. The client owns the
- *  string, which is valid until the next request. Control bytes from a node become spaces. */
+/*  Describes the failure of the calling thread's last call on this client, and the remedy; empty
+ *  after CW_OK. A thread that has made no call gets that of the client's last call. The client owns
+ *  the string, which is valid until the thread's next call. After the thread has ended, it is valid
+ *  until the client's next call. Control bytes from a node become spaces. */
 const char *cw_error (const cw_client_t *self);
 /*  That failure's fixed word for programs (protocol.md, Reasons), or else an empty string. */
 const char *cw_reason (const cw_client_t *self);
@@ -185,10 +195,12 @@ typedef struct {
 void cw_traffic (const cw_client_t *self, cw_traffic_t *traffic);
 
 /*  Called when a call fails over to another node. `sentence` names the failed node and the cause.
- *  The callback must not use the client. */
+ *  It runs in the thread of that call, or in cw_process, and so may run in several threads at once.
+ *  The callback must not use the client, and a child that it forks must not return from it. */
 typedef void (cw_log_t) (void *argument, const char *sentence);
 
-/*  Sets the log callback. NULL, the default, turns logging off. */
+/*  Sets the log callback. NULL, the default, turns logging off. A call that another thread has
+ *  begun may still use the earlier callback. */
 void cw_set_log (cw_client_t *self, cw_log_t *log, void *argument);
 
 /*  The release of the library, such as "0.4.0". */
@@ -254,6 +266,8 @@ typedef struct {
     bool keep_ttl;
     cw_bytes_t if_unchanged; /* from cw_tag, in place of a context: a conditional write */
     bool again; /* This repeats a conditional write that ended as CW_UNKNOWN in another client. */
+    size_t : 0;
+    cw_quorum_t quorum;
 } cw_put_options_t;
 
 /*  Like cw_put; `with` may be NULL. */
@@ -280,6 +294,8 @@ typedef struct {
     size_t size;
     cw_bytes_t field; /* the field to add to; empty: the key's own count */
     uint32_t ttl;     /* seconds until the whole key ends (see cw_expire); 0: its end stays */
+    size_t : 0;
+    cw_quorum_t quorum;
 } cw_add_options_t;
 
 /*  Like cw_add; `with` may be NULL. */
@@ -321,6 +337,8 @@ typedef struct {
     /* Adds each count to the values that are numbers, as Redis clients see them. A count without a
      * value becomes one, whose times are 0. The counts are still reported. */
     bool sum;
+    size_t : 0;
+    cw_quorum_t quorum;
 } cw_get_options_t;
 
 /*  Like cw_get; `with` may be NULL. The result's context covers the part that was read: one field,
@@ -358,6 +376,8 @@ typedef struct {
     cw_bytes_t field;        /* the field to delete; empty: everything that the context covers */
     cw_bytes_t if_unchanged; /* as in cw_put_options_t */
     bool again;
+    size_t : 0;
+    cw_quorum_t quorum;
 } cw_delete_options_t;
 
 /*  Like cw_delete; `with` may be NULL. */
@@ -416,7 +436,18 @@ cw_status_t cw_ttl (cw_client_t *self, const void *key, size_t key_size,
 
 /* ---- several changes of one key ---- */
 
-typedef enum { CW_GET, CW_PUT, CW_DELETE, CW_ADD, CW_WRITE, CW_EXPIRE, CW_PERSIST, CW_TTL } cw_op_t;
+typedef enum {
+    CW_GET,
+    CW_PUT,
+    CW_DELETE,
+    CW_ADD,
+    CW_WRITE,
+    CW_EXPIRE,
+    CW_PERSIST,
+    CW_TTL,
+    CW_SET,   /* as cw_set_with; it has the options of a put */
+    CW_REMOVE /* as cw_remove_key, or with a `field` as cw_remove_field */
+} cw_op_t;
 
 typedef struct {
     cw_op_t op;       /* CW_PUT, CW_DELETE or CW_ADD */
@@ -435,6 +466,8 @@ typedef struct {
     bool keep_ttl;           /* as in cw_put_options_t */
     cw_bytes_t if_unchanged; /* as in cw_put_options_t */
     bool again;
+    size_t : 0;
+    cw_quorum_t quorum;
 } cw_write_options_t;
 
 /*  Makes 1 .. 32768 changes, of which a reader sees all or none. Puts and deletes remove what
@@ -526,12 +559,12 @@ cw_status_t cw_each_key (cw_client_t *self, const void *prefix, size_t prefix_si
 
 /* ---- batches ---- */
 
-/*  One call of a batch. Initialise with {0}. A later batch frees the previous result. */
+/*  One call of a batch, or of cw_start. Initialise with {0}. Each use frees the previous result. */
 typedef struct {
     cw_op_t op;
     cw_bytes_t key;
-    cw_bytes_t value;     /* put */
-    cw_options_t options; /* as for a single call, but timeout_ms is ignored */
+    cw_bytes_t value;     /* put, set */
+    cw_options_t options; /* as for a single call, but a batch ignores timeout_ms */
     cw_status_t status;   /* out */
     cw_result_t result;   /* out: free it with cw_result_clear */
 } cw_call_t;
@@ -545,7 +578,7 @@ typedef struct {
  *  describes the last of them. */
 size_t cw_many (cw_client_t *self, cw_call_t *calls, size_t count);
 
-/*  Further options of one call of a batch; cw_call_t cannot grow. Initialise with {.size = sizeof
+/*  Further options of a cw_call_t, which cannot grow. Initialise with {.size = sizeof
  *  (cw_call_options_t)}. */
 typedef struct {
     size_t size;
@@ -563,6 +596,8 @@ typedef struct {
     bool decided; /* get */
     size_t : 0;
     bool sum; /* get */
+    size_t : 0;
+    cw_quorum_t quorum;
 } cw_call_options_t;
 
 /*  Like cw_many. `with` is NULL, or an array with one element for each call. The `size` of the
@@ -570,6 +605,38 @@ typedef struct {
  *  call with a member that is not for its op. CW_ADD, CW_WRITE and CW_EXPIRE need `with`. */
 size_t cw_many_with (cw_client_t *self, cw_call_t *calls, const cw_call_options_t *with,
                      size_t count);
+
+/* ---- event loops ---- */
+
+/*  Takes a call of cw_start that has ended, with its `status` and `result`. `error` is empty after
+ *  CW_OK, and valid until the function returns. cw_error and cw_reason tell of this call too.
+ *
+ *  It runs exactly once for each call, inside cw_process or cw_destroy, and may make any call. Once
+ *  cw_destroy has begun, a call that it starts fails at once as CW_NO_NODE, so do not retry
+ *  then. */
+typedef void (cw_done_t) (void *argument, cw_call_t *call, const char *error);
+
+/*  Begins a call, and returns without waiting, even for a name lookup. `with` may be NULL. `call`,
+ *  `with` and all their bytes are borrowed until `done`; the caller then frees the result. An
+ *  invalid call gets its `done` like any other. Open calls have no order, also among those of one
+ *  key.
+ *
+ *  The call's time-out begins now. While the cluster is busy, calls wait in the client, and those
+ *  that are refused as `overloaded` are repeated within their time.
+ *
+ *  The child of a fork drops the open calls of its parent: it sends none, and calls no `done`. */
+void cw_start (cw_client_t *self, cw_call_t *call, const cw_call_options_t *with, cw_done_t *done,
+               void *argument);
+
+/*  Returns a descriptor for poll, epoll or an event library. It is readable whenever cw_process has
+ *  work, time-outs included, and also if another thread has ended a started call. It stays the same
+ *  until cw_destroy closes it, but the child of a fork must ask again. Do not read it. Returns -1
+ *  with errno if the process has no descriptors left. */
+int cw_fd (cw_client_t *self);
+
+/*  Sends and receives what is possible without waiting, and calls `done` for each call that has
+ *  ended. Blocking calls never depend on it. */
+void cw_process (cw_client_t *self);
 
 /* ---- listing ---- */
 

@@ -7,12 +7,14 @@
 #include "cartwheel.h"
 #include "messages/certificate.h"
 #include "messages/secret_text.h"
+#include "process.h"
 
 static_assert (CW_KEY_BYTES == LIMIT_PUBLIC_KEY_BYTES, "the public name of one number");
 
 int cw_read_certificate (cw_certificate_t *certificate, const char *file, bool own, char *why,
                          size_t size)
 {
+    PROCESS_DEFER_CANCEL;
     certificate_t found;
     bool shared = false;
     char secret[PATH_MAX + sizeof "_secret"]; /* A path that is cut off is still too long. */

@@ -1,11 +1,16 @@
-/*  client.h - the inner state of a client. Only the files of this folder may read it. */
+/*  client.h - the inner state of a client. Only the files of this folder may read it.
+ *
+ *  Its threads share it through `loop`, whose engine lock guards all that changes, except `quorum`
+ *  and `errors`. Each further set of connections (connection_sets.h) is a client too.
+ */
 #ifndef CARTWHEEL_CLIENT_STATE_H
 #define CARTWHEEL_CLIENT_STATE_H
 
-#include <sys/types.h>
-
 #include "call.h"
 #include "client/transport/link.h"
+#include "last_error.h"
+
+struct dispatch;
 
 /*  A key on which a conditional write was answered `changed` (owners.h). */
 #define CONTESTED_COUNT 256u
@@ -42,18 +47,17 @@ typedef enum {
 } client_discovery_t;
 
 struct cw_client {
+    cw_client_t *first; /* itself, or the client of which this is a further set of connections */
     client_mode_t mode;
     client_discovery_t discovery;
-    pid_t process;           /* owner of the connections; a forked child opens its own */
     cw_certificate_t *own;   /* with CURVE; else NULL */
     link_t *links;           /* to the nodes of cw_new, then to members (failover.h, owners.h) */
     size_t count;            /* of all links */
     size_t given;            /* the first links, those of cw_new */
     size_t spares;           /* The last of the given links lead to the spare ports of a token. */
     struct tickets *tickets; /* for increments (counter.h); NULL: none */
-    uint64_t *doubtful_put_ids;     /* of writes with an unknown outcome (dispatch.c); NULL: none */
-    bool spreads_later;             /* Its token does not say which nodes are local (spread.h). */
-    size_t current;                 /* the node of cw_new that replied last */
+    bool spreads_later;      /* Its token does not say which nodes are local (spread.h). */
+    size_t current;          /* the node of cw_new that replied last */
     struct direct_routing *routing; /* the ring, for direct routing and owners.h; may be NULL */
     contested_t contested[CONTESTED_COUNT]; /* by the low bits of the keys' hashes */
     uint64_t bulk_served;                   /* the number of bulk requests that have succeeded */
@@ -66,7 +70,6 @@ struct cw_client {
         uint64_t left_ms;  /* when owners_leave_usual last chose a node */
         uint64_t replies;  /* to bulk requests, since `left_ms` */
     } usual;               /* for owners.c */
-    cw_quorum_t quorum;
     struct directory *directory;
     /* Digests of clusters' ids, for cluster_check.c; 0: none. */
     uint64_t expected, cluster;
@@ -80,7 +83,6 @@ struct cw_client {
         uint64_t learn_ms;        /* when to ask for the members again */
         uint64_t lonely_ms;       /* the last wait for `learn_ms`, while the node knew no member */
         uint64_t names_ms;        /* when to look up their names again */
-        uint64_t looked_ms;       /* when the idle given links were last read */
     } members;                    /* for failover.c */
     struct {
         uint64_t reduced_until_ms; /* Until then, no read is hedged. */
@@ -90,10 +92,23 @@ struct cw_client {
     int timeout_ms;
     uint64_t id; /* of the last try; starts at a random number */
     cw_traffic_t traffic;
-    cw_log_t *log; /* may be NULL */
-    void *log_argument;
-    char error[LIMIT_SENTENCE_BYTES + 512];
-    reason_t reason; /* of `error`; void while that is empty */
+    /* Takes a sentence for cw_set_log, and the job that has caused it, if any. It may be NULL. */
+    void (*log) (const cw_client_t *self, struct dispatch *job, const char *sentence);
+    /* Only the `first` client has these: */
+    struct loop *loop;
+    last_errors_t *errors;
+    _Atomic cw_quorum_t quorum;
+    uint64_t *doubtful_put_ids; /* of writes with an unknown outcome (dispatch.c); NULL: none */
 };
+
+/*  Returns a client that has no links and no loop yet. */
+cw_client_t *client_new (int timeout_ms);
+/*  Returns a further client of the same nodes and settings, with links of its own. It is only for a
+ *  dispatcher, and must not outlive `first`. */
+cw_client_t *client_new_beside (cw_client_t *first);
+/*  Frees a client whose loop is gone, or that has none. */
+void client_destroy (cw_client_t **self_p);
+/*  Gives the child of a fork connections of its own. */
+void client_reconnect (cw_client_t *self);
 
 #endif

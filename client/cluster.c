@@ -16,6 +16,7 @@
 #include "messages/secret_text.h"
 #include "messages/text_file.h"
 #include "node_list.h"
+#include "process.h"
 #include "spread.h"
 
 #define LOOPBACK "tcp://127.0.0.1:7101"
@@ -322,6 +323,7 @@ void cluster_secure (cw_cluster_t *cluster, const credentials_t *token)
 
 int cw_find_cluster (cw_cluster_t *cluster, const char *endpoints, char *why, size_t size)
 {
+    PROCESS_DEFER_CANCEL;
     credentials_t token;
     int rc = s_find_listed (cluster, endpoints, &token, why, size);
     if (rc == 0 && !cluster->endpoints) {
@@ -372,6 +374,7 @@ cw_client_t *cw_new_token (const char *token, const char *endpoints, int timeout
 
 cw_client_t *cw_open (int timeout_ms, char *why, size_t size)
 {
+    PROCESS_DEFER_CANCEL;
     cw_cluster_t cluster;
     credentials_t token;
     if (s_find_listed (&cluster, NULL, &token, why, size))

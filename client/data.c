@@ -112,6 +112,7 @@ void data_request_add_options (data_request_t *self, const cw_call_options_t *mo
 {
     request_t *request = &self->call.request;
     self->sums = more->sum;
+    self->call.quorum = more->quorum;
     if (more->ttl > 0)
         GIVE (request, request, ttl, more->ttl);
     if (more->field.size > 0)
@@ -190,11 +191,10 @@ static void s_deliver (data_request_t *self, cw_result_t *result)
     }
 }
 
-void data_say_missing (cw_client_t *client, bool has_fields)
+const char *data_why_missing (const data_request_t *self)
 {
-    call_fail (client, CW_NOT_FOUND, "%s",
-               has_fields ? "the key has only fields; read them with the option `fields`"
-                          : "the key has no value");
+    bool is_get = self && bytes_equal (self->call.request.op, bytes_text ("get"));
+    return is_get && self->reply.got.has_fields ? DATA_ONLY_FIELDS : DATA_NO_VALUE;
 }
 
 static void s_fail (cw_result_t *result)
@@ -317,6 +317,8 @@ static cw_status_t s_check_options (cw_client_t *self, cw_op_t op, const cw_call
     if ((more->if_unchanged.data || more->again) && more->if_unchanged.size != LIMIT_TAG_BYTES)
         return call_fail (self, CW_BAD_REQUEST,
                           "`if_unchanged` needs the tag of a decided get or a conditional write");
+    if ((unsigned) more->quorum > CW_QUORUM_ALWAYS_LOCAL)
+        return call_fail (self, CW_BAD_REQUEST, "there is no quorum %u", (unsigned) more->quorum);
     if (more->amount > LIMIT_COUNT_MAX || more->amount < -LIMIT_COUNT_MAX)
         return call_fail (self, CW_BAD_REQUEST, "an amount is from -2^53 to 2^53");
     if (op == CW_EXPIRE && more->ttl == 0)

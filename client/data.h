@@ -47,8 +47,10 @@ bool data_exceeds (const request_t *request, uint64_t max, char message[CALL_MES
 
 /*  Returns a result's reply with the fields of a get, or zero. The items of its lists are freed. */
 get_reply_t data_read_got (const cw_result_t *result);
-/*  Sets the client's error for a get that has found no value. */
-void data_say_missing (cw_client_t *client, bool has_fields);
+/*  Returns the error of a call that has found no value. `self` is NULL, or has its reply. */
+const char *data_why_missing (const data_request_t *self);
+#define DATA_NO_VALUE "the key has no value"
+#define DATA_ONLY_FIELDS "the key has only fields; read them with the option `fields`"
 /*  Replaces `result` and `fields`, which may be NULL, at the end of a call. `self` has the reply
  *  after CW_OK and CW_NOT_FOUND. Otherwise it is NULL, and the result keeps only its context, so
  *  that the call can be repeated. */

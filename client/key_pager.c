@@ -5,18 +5,19 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "admin.h"
 #include "answer.h"
+#include "blocking.h"
 #include "client.h"
-#include "client/dispatch/dispatcher.h"
+#include "client/loop/loop.h"
 #include "messages/memory.h"
+#include "process.h"
 
 #define MALFORMED "the reply is malformed: it is no list of keys"
 #define QUICK_SHARE 8u /* Pages are quick if they come within this share of the time-out. */
 
 /*  The request for a page of a partition, and its reply. */
 struct key_ask {
-    dispatch_t job; /* It must be the first member. */
+    loop_job_t job; /* It must be the first member. */
     request_t request;
     cw_status_t status;
     bytes_t reply; /* owned; or else the message of the failure */
@@ -87,16 +88,19 @@ cw_status_t key_pager_count (cw_client_t *client, uint32_t *partitions)
 cw_status_t key_pager_next (key_pager_t *self, cw_client_t *client, cw_page_t *page)
 {
     cw_page_t next = {0};
-    cw_reply_t reply = {0};
-    const request_t request = key_pager_request (self);
-    cw_status_t status = admin_ask (client, "keys", &request, &reply);
-    if (status == CW_OK && key_pager_take (self, bytes_view (reply.data, reply.size), &next)) {
+    error_reply_t head;
+    call_t call = {key_pager_request (self), .quorum = self->quorum, .schema = &error_reply_schema,
+                   .reply = &head};
+    cw_status_t status = blocking_call (client, &call);
+    if (call.frame.data)
+        codec_clear (&error_reply_schema, &head);
+    if (status == CW_OK && key_pager_take (self, call.frame, &next)) {
         status = call_fail (client, CW_INTERNAL, MALFORMED);
-        cw_reply_clear (&reply);
+        bytes_clear (&call.frame);
     }
     cw_page_clear (page); /* This comes last, because the cursor may point into the page. */
     *page = next;
-    page->reply = (cw_bytes_t){reply.data, reply.size};
+    page->reply = (cw_bytes_t){call.frame.data, call.frame.size};
     return status;
 }
 
@@ -106,6 +110,15 @@ static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared
 {
     (void) argument;
     prepared->call = (call_t){.request = ((struct key_ask *) job)->request};
+}
+
+static void s_take (void *argument, dispatch_t *job, const dispatch_outcome_t *outcome)
+{
+    (void) argument;
+    struct key_ask *ask = (struct key_ask *) job;
+    bytes_t reply = outcome->status == CW_OK ? outcome->reply : bytes_text (outcome->message);
+    ask->status = outcome->status;
+    ask->reply = bytes_copy (reply.data, reply.size);
 }
 
 void key_prefetch_clear (key_prefetch_t *self)
@@ -122,28 +135,15 @@ void key_pager_prefetch (const key_pager_t *self, cw_client_t *client, key_prefe
     assert (self->after.size == 0 && count <= KEY_PREFETCH_COUNT);
     key_prefetch_clear (prefetch);
     prefetch->asks = memory_new (count, sizeof *prefetch->asks);
-    dispatcher_t *dispatcher =
-        dispatcher_new (client, &(dispatcher_options_t){.prepare = s_prepare});
-    dispatcher_cork (dispatcher, true);
+    loop_task_t task = {s_prepare, .take = s_take};
     for (key_pager_t pager = *self; prefetch->count < count; pager.partition++) {
         struct key_ask *ask = &prefetch->asks[prefetch->count++];
-        ask->job.timeout_ms = (uint32_t) client->timeout_ms;
+        ask->job.job =
+            (dispatch_t){.quorum = self->quorum, .timeout_ms = call_timeout_ms (client, 0)};
         ask->request = key_pager_request (&pager);
-        dispatcher_start (dispatcher, &ask->job);
+        loop_add (&task, &ask->job);
     }
-    dispatcher_cork (dispatcher, false);
-    while (dispatcher_pending (dispatcher) > 0) {
-        dispatch_outcome_t outcome;
-        struct key_ask *ask = (struct key_ask *) dispatcher_next (dispatcher, &outcome);
-        if (!ask) {
-            dispatcher_wait (dispatcher, UINT64_MAX);
-            continue;
-        }
-        bytes_t reply = outcome.status == CW_OK ? outcome.reply : bytes_text (outcome.message);
-        ask->status = outcome.status;
-        ask->reply = bytes_copy (reply.data, reply.size);
-    }
-    dispatcher_destroy (&dispatcher);
+    loop_run (client, &task);
 }
 
 bool key_pager_is_prefetched (const key_pager_t *self, const key_prefetch_t *prefetch)
@@ -216,7 +216,9 @@ cw_status_t cw_each_key (cw_client_t *self, const void *prefix, size_t prefix_si
                          cw_visit_t *visit, void *argument)
 {
     assert (self && (prefix || prefix_size == 0) && visit);
-    key_pager_t pager = {.prefix = bytes_view (prefix, prefix_size)};
+    PROCESS_DEFER_CANCEL;
+    key_pager_t pager = {bytes_view (prefix, prefix_size),
+                         .quorum = call_quorum (self, CW_QUORUM_LOCAL)};
     key_prefetch_t prefetch = {0};
     cw_page_t page = {0};
     uint32_t partitions = 0;
@@ -227,7 +229,7 @@ cw_status_t cw_each_key (cw_client_t *self, const void *prefix, size_t prefix_si
             wanted = visit (argument, page.keys[i].data, page.keys[i].size) == 0;
     }
     if (status == CW_OK)
-        self->error[0] = 0;
+        call_set_error (self, REASON_NONE, "");
     cw_page_clear (&page);
     key_prefetch_clear (&prefetch);
     bytes_clear (&pager.after);

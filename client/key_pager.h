@@ -11,6 +11,7 @@ typedef struct {
     unsigned limit;
     uint32_t partition; /* advances after each partition's last page */
     bytes_t after;      /* the cursor, which the caller frees after the listing */
+    cw_quorum_t quorum; /* as in cw_call_options_t */
     size_t width;       /* the partitions that key_pager_next_ahead asks at once; begins with 0 */
 } key_pager_t;
 

@@ -5,6 +5,7 @@
 #include "client.h"
 #include "messages/memory.h"
 #include "client/dispatch/prior_read.h"
+#include "process.h"
 #include "single.h"
 
 #define PREFIX "\xffs" /* as in tools/common/redis_layout.h */
@@ -47,6 +48,7 @@ cw_status_t cw_each_member (cw_client_t *self, const void *key, size_t key_size,
                             const cw_options_t *options, cw_visit_t *visit, void *argument)
 {
     assert (self && key && visit);
+    PROCESS_DEFER_CANCEL;
     set_t set = {0};
     cw_status_t status = single_run (self, single_call (CW_GET, key, key_size, options),
                                      (cw_call_options_t){.fields = &set.fields}, &set.result);
@@ -88,16 +90,19 @@ static cw_status_t s_find (cw_client_t *self, cw_call_t get, bytes_t member, boo
     set_t set = {0};
     key_name_t names[2];
     uint8_t room[LIMIT_FIELD_BYTES];
+    cw_quorum_t quorum = call_quorum (self, CW_QUORUM_LOCAL);
     cw_status_t status =
-        single_read_fields (self, get, s_spellings (member, names, room), &set.fields, &set.result);
+        single_read_fields (self, get, (cw_call_options_t){.fields = &set.fields, .quorum = quorum},
+                            s_spellings (member, names, room), &set.result);
     status = s_judge (self, status, &set, "the key has no such member");
     cw_change_t deletes[2];
     size_t count = 0;
     for (; count < set.fields.count && count < 2; count++)
         deletes[count] = (cw_change_t){.op = CW_DELETE, .field = set.fields.items[count].name};
+    const cw_write_options_t with = {.size = sizeof with, .quorum = quorum};
     if (status == CW_OK && removes)
         status = cw_write (self, get.key.data, get.key.size, deletes, count,
-                           &(cw_options_t){.context = set.result.context}, NULL, NULL);
+                           &(cw_options_t){.context = set.result.context}, &with, NULL);
     s_clear (&set);
     return status;
 }

@@ -41,14 +41,21 @@ key_name_list_t short_changed_fields (const cw_change_t *changes, size_t count)
     return names;
 }
 
+replace_t short_plan_replace (const cw_client_t *self, const cw_call_t *call,
+                              const cw_call_options_t *more)
+{
+    replace_t replace = {.hot = {.deadline_ms = call_deadline_ms (self, call->options.timeout_ms),
+                                 .repeatable = !call->options.put_id && call->op != CW_DELETE},
+                         .shares_time = true};
+    for (size_t i = 0; i < more->changes_count; i++)
+        replace.hot.repeatable &= more->changes[i].op != CW_ADD;
+    return replace;
+}
+
 cw_status_t short_replace (cw_client_t *self, cw_call_t call, cw_call_options_t more, bool narrow,
                            cw_result_t *result)
 {
-    replace_t replace = {.hot = {.deadline_ms = call_deadline_ms (self, call.options.timeout_ms),
-                                 .repeatable = !call.options.put_id && call.op != CW_DELETE},
-                         .shares_time = true};
-    for (size_t i = 0; i < more.changes_count; i++)
-        replace.hot.repeatable &= more.changes[i].op != CW_ADD;
+    replace_t replace = short_plan_replace (self, &call, &more);
     call.options.context = (cw_bytes_t){0};
     if (narrow)
         replace.names = short_changed_fields (more.changes, more.changes_count);
@@ -119,10 +126,11 @@ const cw_bytes_t *cw_value (cw_client_t *self, const cw_result_t *result)
     assert (self && result);
     if (result->count == 1)
         return result->values;
-    if (result->reply.size == 0 && self->error[0]) /* the call failed: keep its error */
+    if (result->reply.size == 0 && cw_error (self)[0]) /* the call failed: keep its error */
         return NULL;
     if (result->count == 0)
-        data_say_missing (self, cw_has_fields (result));
+        call_set_error (self, REASON_NONE,
+                        cw_has_fields (result) ? DATA_ONLY_FIELDS : DATA_NO_VALUE);
     else
         call_fail (self, CW_OK,
                    "the key has %zu values, written by clients that had not seen each other's: "

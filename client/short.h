@@ -2,8 +2,11 @@
 #ifndef CARTWHEEL_CLIENT_SHORT_H
 #define CARTWHEEL_CLIENT_SHORT_H
 
-#include "call.h"
+#include "client/dispatch/replace.h"
 
+/*  Returns the `replace` of such a write that begins now. replace_init has yet to see it. */
+replace_t short_plan_replace (const cw_client_t *self, const cw_call_t *call,
+                              const cw_call_options_t *more);
 /*  Reads the key, and then sends the write with the context of that read. With `narrow`, the caller
  *  promises to base no further write on the result's context (replace.h). `result` may be NULL. */
 cw_status_t short_replace (cw_client_t *self, cw_call_t call, cw_call_options_t more, bool narrow,

@@ -4,12 +4,12 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "client/dispatch/dispatcher.h"
+#include "blocking.h"
 
-/*  Initializes `if_unchanged` and `again` from the options of a put, delete or write. */
-#define CONDITION(with)                                                                     \
+/*  Initializes `quorum`, `if_unchanged` and `again` from the options of a put, delete or write. */
+#define WRITE_OPTIONS(with)                                                                 \
     .if_unchanged = DATA_HAS_MEMBER (with, again) ? (with)->if_unchanged : (cw_bytes_t){0}, \
-    .again = DATA_MEMBER (with, again)
+    .again = DATA_MEMBER (with, again), .quorum = DATA_MEMBER (with, quorum)
 
 /*  The library's own calls may add these to the public options. Each may be NULL. */
 typedef struct {
@@ -43,14 +43,13 @@ static cw_status_t s_run (cw_client_t *self, cw_call_t what, cw_call_options_t m
         prepared.call.absence = extras.absence;
         if (replace)
             replace_init (replace, &what, &more);
-        status = dispatcher_call (self, &prepared.call);
+        status = blocking_call (self, &prepared.call);
         if (replace)
             bytes_clear (&replace->context);
     }
     free (changes.items);
-    if (prepared.call.frame.data && status == CW_NOT_FOUND && what.op == CW_GET &&
-        prepared.reply.got.has_fields)
-        data_say_missing (self, true);
+    if (prepared.call.frame.data && status == CW_NOT_FOUND)
+        call_set_error (self, REASON_NONE, data_why_missing (&prepared));
     /* Cleared this late because the options may point into the result. */
     data_conclude (prepared.call.frame.data ? &prepared : NULL, result, more.fields);
     return status;
@@ -68,11 +67,10 @@ cw_status_t single_replace (cw_client_t *self, cw_call_t what, cw_call_options_t
     return s_run (self, what, more, (extras_t){.replace = replace}, result);
 }
 
-cw_status_t single_read_fields (cw_client_t *self, cw_call_t get, key_name_list_t names,
-                                cw_fields_t *fields, cw_result_t *result)
+cw_status_t single_read_fields (cw_client_t *self, cw_call_t get, cw_call_options_t more,
+                                key_name_list_t names, cw_result_t *result)
 {
-    return s_run (self, get, (cw_call_options_t){.fields = fields}, (extras_t){.names = &names},
-                  result);
+    return s_run (self, get, more, (extras_t){.names = &names}, result);
 }
 
 cw_status_t single_read_before (cw_client_t *self, cw_call_t get, cw_call_options_t more,
@@ -107,6 +105,12 @@ static_assert (offsetof (cw_get_options_t, sum) % sizeof (size_t) == 0 &&
                    offsetof (cw_call_options_t, sum) % sizeof (size_t) == 0,
                "not in the padding of 0.6.0");
 
+#define IS_NEW_WORD(type) (offsetof (type, quorum) % sizeof (size_t) == 0)
+static_assert (IS_NEW_WORD (cw_get_options_t) && IS_NEW_WORD (cw_put_options_t) &&
+                   IS_NEW_WORD (cw_delete_options_t) && IS_NEW_WORD (cw_add_options_t) &&
+                   IS_NEW_WORD (cw_write_options_t) && IS_NEW_WORD (cw_call_options_t),
+               "not in the padding of 0.14.0");
+
 static cw_call_options_t s_get_options (const cw_get_options_t *with)
 {
     return (cw_call_options_t){.field = DATA_MEMBER (with, field),
@@ -114,7 +118,8 @@ static cw_call_options_t s_get_options (const cw_get_options_t *with)
                                .times = DATA_MEMBER (with, times),
                                .newest = DATA_MEMBER (with, newest),
                                .decided = DATA_MEMBER (with, decided),
-                               .sum = DATA_MEMBER (with, sum)};
+                               .sum = DATA_MEMBER (with, sum),
+                               .quorum = DATA_MEMBER (with, quorum)};
 }
 
 cw_status_t cw_get_with (cw_client_t *self, const void *key, size_t key_size,
@@ -137,7 +142,7 @@ cw_call_options_t single_put_options (const cw_put_options_t *with)
     return (cw_call_options_t){.ttl = DATA_MEMBER (with, ttl),
                                .field = DATA_MEMBER (with, field),
                                .keep_ttl = DATA_MEMBER (with, keep_ttl),
-                               CONDITION (with)};
+                               WRITE_OPTIONS (with)};
 }
 
 cw_status_t cw_put_with (cw_client_t *self, const void *key, size_t key_size, const void *value,
@@ -161,7 +166,7 @@ cw_status_t cw_delete_with (cw_client_t *self, const void *key, size_t key_size,
                             cw_result_t *result)
 {
     assert (self && key);
-    cw_call_options_t more = {CONDITION (with), .field = DATA_MEMBER (with, field)};
+    cw_call_options_t more = {WRITE_OPTIONS (with), .field = DATA_MEMBER (with, field)};
     return single_run (self, single_call (CW_DELETE, key, key_size, options), more, result);
 }
 
@@ -206,8 +211,10 @@ cw_status_t cw_add_with (cw_client_t *self, const void *key, size_t key_size, in
                          const cw_options_t *options, const cw_add_options_t *with, int64_t *count)
 {
     assert (self && key);
-    cw_call_options_t more = {
-        .amount = amount, .ttl = DATA_MEMBER (with, ttl), .field = DATA_MEMBER (with, field)};
+    cw_call_options_t more = {.amount = amount,
+                              .ttl = DATA_MEMBER (with, ttl),
+                              .field = DATA_MEMBER (with, field),
+                              .quorum = DATA_MEMBER (with, quorum)};
     cw_result_t result = {0};
     cw_status_t status =
         single_run (self, single_call (CW_ADD, key, key_size, options), more, &result);
@@ -225,7 +232,7 @@ cw_call_options_t single_write_options (const cw_change_t *changes, size_t count
                                .ttl = DATA_MEMBER (with, ttl),
                                .persist = DATA_MEMBER (with, persist),
                                .keep_ttl = DATA_MEMBER (with, keep_ttl),
-                               CONDITION (with)};
+                               WRITE_OPTIONS (with)};
 }
 
 cw_status_t cw_write (cw_client_t *self, const void *key, size_t key_size,

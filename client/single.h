@@ -14,8 +14,8 @@ cw_status_t single_run (cw_client_t *self, cw_call_t what, cw_call_options_t mor
 cw_status_t single_replace (cw_client_t *self, cw_call_t what, cw_call_options_t more,
                             replace_t *replace, cw_result_t *result);
 /*  Runs a narrow get of the named fields (data_request_select). */
-cw_status_t single_read_fields (cw_client_t *self, cw_call_t get, key_name_list_t names,
-                                cw_fields_t *fields, cw_result_t *result);
+cw_status_t single_read_fields (cw_client_t *self, cw_call_t get, cw_call_options_t more,
+                                key_name_list_t names, cw_result_t *result);
 /*  Runs the get before a write that the caller makes, and notes its `absence` in `read`. */
 cw_status_t single_read_before (cw_client_t *self, cw_call_t get, cw_call_options_t more,
                                 prior_read_t *read, cw_result_t *result);

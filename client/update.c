@@ -4,11 +4,10 @@
  *  So the update reads again, and merges while there are siblings. If all writers merge alike, they
  *  reach equal values, which count as one.
  */
-#include "client.h"
+#include "process.h"
 #include "single.h"
 
 #include <assert.h>
-#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -22,12 +21,12 @@ typedef struct {
     cw_merge_t *merge;
     void *argument;
     cw_options_t options;
-    const cw_put_options_t *with;
-    hot_key_t hot;         /* has the deadline */
-    cw_result_t seen;      /* the last read */
-    bool partial;          /* It lacks its quorum, so it is no answer for the caller. */
-    cw_result_t wrote;     /* the last put that was acknowledged */
-    unsigned acknowledged; /* the number of puts that have succeeded */
+    cw_call_options_t more; /* of the puts */
+    hot_key_t hot;          /* has the deadline */
+    cw_result_t seen;       /* the last read */
+    bool partial;           /* It lacks its quorum, so it is no answer for the caller. */
+    cw_result_t wrote;      /* the last put that was acknowledged */
+    unsigned acknowledged;  /* the number of puts that have succeeded */
 } update_t;
 
 /*  Gives the next request the remaining time. */
@@ -47,9 +46,10 @@ static prior_verdict_t s_ask (update_t *self, prior_read_t *read, cw_status_t *s
     cw_call_t call = single_call (CW_GET, self->key, self->key_size, &self->options);
     if (self->acknowledged)
         call.options.floor = self->wrote.context;
-    const cw_call_options_t more = single_put_options (self->with);
-    const cw_call_options_t get = {.field = more.field, .times = more.keep_ttl};
-    read->best_effort = prior_read_is_best_effort (read->purpose, &call.options, more.keep_ttl);
+    const cw_call_options_t *more = &self->more;
+    const cw_call_options_t get = {
+        .field = more->field, .times = more->keep_ttl, .quorum = more->quorum};
+    read->best_effort = prior_read_is_best_effort (read->purpose, &call.options, more->keep_ttl);
     *status = single_read_before (self->client, call, get, read, &self->seen);
     return prior_read_judge (*read, *status, read->lowered && data_read_got (&self->seen).no_owner);
 }
@@ -80,8 +80,7 @@ static bool s_merge (update_t *self, cw_bytes_t *merged)
     const cw_result_t *seen = &self->seen;
     *merged = (cw_bytes_t){0};
     bool wanted = self->merge (self->argument, seen->values, seen->count, merged) == 0;
-    if (wanted && !single_put_options (self->with).ttl && seen->count == 1 &&
-        seen->values[0].size == merged->size)
+    if (wanted && !self->more.ttl && seen->count == 1 && seen->values[0].size == merged->size)
         wanted = merged->size && memcmp (merged->data, seen->values[0].data, merged->size) != 0;
     if (!wanted)
         free ((void *) merged->data);
@@ -90,12 +89,11 @@ static bool s_merge (update_t *self, cw_bytes_t *merged)
 
 static cw_status_t s_write (update_t *self, cw_bytes_t merged)
 {
-    cw_options_t options = self->options;
+    cw_call_t put = single_call (CW_PUT, self->key, self->key_size, &self->options);
     cw_result_t result = {0};
-    options.context = self->seen.context;
-    cw_status_t status =
-        cw_put_with (self->client, self->key, self->key_size, merged.size ? merged.data : "",
-                     merged.size, &options, self->with, &result);
+    put.options.context = self->seen.context;
+    put.value = (cw_bytes_t){merged.size ? merged.data : "", merged.size};
+    cw_status_t status = single_run (self->client, put, self->more, &result);
     free ((void *) merged.data);
     /* A put_id belongs to one value, and the next put writes another. */
     self->options.put_id = NULL;
@@ -127,7 +125,7 @@ static cw_status_t s_read_and_write (update_t *self, bool *more)
     int pause_ms = hot_key_pause_ms (&self->hot, status, self->seen.context);
     *more = status == CW_OK || pause_ms >= 0;
     if (pause_ms > 0)
-        poll (NULL, 0, pause_ms);
+        process_pause ((uint32_t) pause_ms);
     if (status == CW_OK)
         cw_result_clear (&self->seen);
     return status;
@@ -144,12 +142,14 @@ cw_status_t cw_update_with (cw_client_t *self, const void *key, size_t key_size,
                             const cw_put_options_t *with, cw_result_t *result)
 {
     assert (self && key && merge);
+    PROCESS_DEFER_CANCEL;
     update_t update = {.client = self,
                        .key = key,
                        .key_size = key_size,
                        .merge = merge,
                        .argument = argument,
-                       .with = with};
+                       .more = single_put_options (with)};
+    update.more.quorum = call_quorum (self, update.more.quorum);
     if (options)
         update.options = *options;
     update.hot.deadline_ms = call_deadline_ms (self, update.options.timeout_ms);
@@ -164,7 +164,7 @@ cw_status_t cw_update_with (cw_client_t *self, const void *key, size_t key_size,
         cw_result_clear (&update.seen);
     if (!fine && update.acknowledged) {
         status = CW_OK;
-        self->error[0] = 0;
+        call_set_error (self, REASON_NONE, "");
     }
     cw_result_t *last =
         update.acknowledged && !update.seen.reply.data ? &update.wrote : &update.seen;

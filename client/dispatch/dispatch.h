@@ -54,6 +54,7 @@ typedef struct {
     uint32_t quorum;        /* its own r or w; else 0 */
     uint32_t written_bytes; /* of its value, or its changes */
     bool write;
+    bool keyed;               /* as in call_t */
     bool plain;               /* It is a write of any size that has no tag and no ticket. */
     bool strict;              /* Only owners count for its quorum. */
     bool is_turn_step;        /* It is about the lease on a key, and needs no disk. */
@@ -91,7 +92,7 @@ typedef enum {
 typedef struct {
     /* Set when the last try fails: */
     bool repeats_at_node; /* It goes to the same node, which knows the write's put_id. */
-    /* Set by dispatch_choose or dispatch_route: */
+    /* Set by dispatch_choose: */
     uint32_t given_link; /* chosen by node_order.h; the try may go to an owner instead */
     bool chose_current;  /* `given_link` was the client's current link. */
     bool at_owner;       /* owners.h has chosen the link. */
@@ -121,6 +122,9 @@ typedef struct {
 /*  A request from dispatcher_start until dispatcher_next returns it. Embed it in your struct. */
 typedef struct dispatch {
     /* Set by the caller: */
+    struct dispatch_group *group; /* NULL: the dispatcher's own */
+    cw_quorum_t quorum;           /* as in cw_call_options_t */
+    bool blocking;        /* A thread waits for it, and rests after `overloaded` (retry.h). */
     uint32_t timeout_ms;  /* for all tries; 0 in a batch */
     bool for_one_node;    /* It is meant for one node, so it is neither hedged nor probed. */
     uint32_t link;        /* with `connections`, the one to prefer; later that of the last try */
@@ -136,6 +140,9 @@ typedef struct dispatch {
     bool before_write;
     bool may_merge; /* After `unavailable`, its caller goes on without a majority, and soon. */
     uint32_t coming_bytes; /* of the write after this get; set by a `replace` */
+    /* Set by dispatcher_start: it is a call of the library, and no bulk request. It keeps to the
+     * order of its nodes, or follows direct_routing.h, and its error has advice. */
+    bool single;
 
     /* dispatch_begin zeroes the rest. */
     dispatch_state_t state;
@@ -151,8 +158,8 @@ typedef struct dispatch {
     uint32_t try_timeout_ms;         /* the job's time-out, or in a bulk job the client's */
     uint32_t link_count, node_count; /* the links that a pass asks, as in node_choice_t */
     uint32_t members_end;            /* as in node_choice_t; 0: no learned member may serve */
+    uint64_t homes;                  /* as in node_choice_t */
     bool persists;                   /* as in dispatcher_options_t */
-    bool blocking;                   /* It is a blocking call, and dispatch_route has seen it. */
     bool skips_cluster_check;        /* It is about its node, whichever cluster that is in. */
     bool avoids_owners;              /* A try has failed, so later ones go to the given nodes. */
 
@@ -163,7 +170,7 @@ typedef struct dispatch {
     bool in_doubt;       /* A try has an unknown outcome. */
 
     /* The tries so far: */
-    uint32_t tries;         /* of the present request; only a blocking call counts them */
+    uint32_t tries;         /* of the present pass */
     bool sent;              /* A try of the present request has left this process. */
     bool answered;          /* A node has answered since the job's time began, or was extended. */
     uint32_t refusals;      /* that came at once */
@@ -181,6 +188,8 @@ typedef struct dispatch {
     bool was_shed; /* A node has answered `overloaded`. */
     bool stalled;  /* The job has failed at its deadline, and its nodes may be alive. */
 } dispatch_t;
+
+typedef TAILQ_HEAD (queue, dispatch) queue_t;
 
 /*  Begins the job's first request, or the next one of a replace. `nodes` is the number of distinct
  *  nodes behind the given links. */
@@ -230,8 +239,6 @@ void dispatch_unhedge (dispatch_t *job, const cw_client_t *client, uint64_t now_
  *  `owners_end`. */
 void dispatch_choose (dispatch_t *job, cw_client_t *client, const request_t *request, bool spread,
                       size_t watched, size_t owners_end, uint64_t now_ms);
-/*  Sets the link of a blocking call's next try, which may go to a home of its key. */
-void dispatch_route (dispatch_t *job, cw_client_t *client, const call_t *call, uint64_t now_ms);
 
 /*  Begins the try at the chosen link. It takes `bytes` of the dispatcher's window. */
 void dispatch_begin_try (dispatch_t *job, const cw_client_t *client, uint32_t bytes,
@@ -247,5 +254,7 @@ bool dispatch_encode (dispatch_t *job, cw_client_t *client, request_t *request,
  *  job owns. */
 cw_status_t dispatch_conclude (dispatch_t *job, cw_client_t *client,
                                char message[CALL_MESSAGE_CHARS]);
+/*  Frees what a job owns that will never end. */
+void dispatch_clear (dispatch_t *job);
 
 #endif

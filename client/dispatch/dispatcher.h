@@ -2,7 +2,7 @@
  *
  *  The dispatcher follows docs/reference/failover.md for each request: it chooses the node, gives
  *  each try an id and time limits, retries, and decides when a write is `unknown`. Only
- *  dispatcher_wait and dispatcher_call block, so any event loop can drive it:
+ *  dispatcher_wait blocks, so any event loop can drive it. That of the library is loop.h.
  *
  *      count = dispatcher_poll (self, items);
  *      poll (items, count, the time until dispatcher_due_ms (self));
@@ -23,6 +23,8 @@
 #define DISPATCHER_OWNERS_COUNT 128u /* the largest value of the option `owners` */
 
 typedef struct dispatcher dispatcher_t;
+typedef struct dispatch_group dispatch_group_t;
+struct channel;
 
 /*  Builds a job's request, without `id`, `timeout` and `until`. It is called several times, and
  *  must give the same put_id each time. `call.schema` is NULL if the reply is not to be decoded.
@@ -30,22 +32,25 @@ typedef struct dispatcher dispatcher_t;
  *  ticket, the dispatcher provides it. */
 typedef void dispatcher_prepare_fn (void *argument, dispatch_t *job, data_request_t *prepared);
 
+/*  The options of a dispatcher, and of its own *group*: the jobs that share a window. */
 typedef struct {
-    dispatcher_prepare_fn *prepare; /* if it is NULL, `argument` is the call_t of the only job */
+    dispatcher_prepare_fn *prepare;
     void *argument;
     /* If all nodes refuse a request, it is repeated until its deadline instead of failing. */
     bool persists;
     /* A batch has few jobs in flight at a time, and fewer under overload. No deadline passes until
      * the client's time-out has passed since the last job began or was completed by a node. */
     bool batch;
-    /* 0: jobs go to the node that replied last. Otherwise the client gets at least so many links,
-     * dealt out to its nodes, and all are kept connected. */
-    size_t connections;
     /* Requests go to owners (owners.h), and share bundles while the dispatcher is corked. */
     bool bulk;
-    size_t owners; /* the max number of links to owners, beside the given links */
     /* The likely size of a read's reply. With 0, few reads are in flight until some have ended. */
     size_t answer_bytes;
+    /* The rest is for the whole dispatcher. With `connections`, the client gets at least so many
+     * links, dealt out to its nodes, and all are kept connected. */
+    size_t connections;
+    size_t owners; /* the max number of links to owners, beside the given links */
+    /* It needs no poll while no job is pending, and connects only for its jobs. */
+    bool on_demand;
 } dispatcher_options_t;
 
 /*  How a job ended. All of it is valid until the next dispatcher_next or dispatcher_wake. */
@@ -57,15 +62,15 @@ typedef struct {
     bytes_t context;     /* of that reply, if it has one */
     /* With a schema, after CW_OK and CW_NOT_FOUND: pass it to data_conclude before all else. */
     data_request_t *decoded;
+    uint32_t rest_ms; /* after CW_OVERLOADED, as retry_rest_ms */
 } dispatch_outcome_t;
-
-/*  Runs the call as one job, and waits for it. Any status but CW_OK sets the client's error. */
-cw_status_t dispatcher_call (cw_client_t *client, call_t *call);
 
 /*  Borrows the client, which makes no other calls meanwhile. */
 dispatcher_t *dispatcher_new (cw_client_t *client, const dispatcher_options_t *options);
-/*  No job may be pending. */
+/*  Pending jobs are forgotten, and not touched. */
 void dispatcher_destroy (dispatcher_t **self_p);
+/*  Returns a further group, whose jobs are in one dispatcher at a time. The caller frees it. */
+dispatch_group_t *dispatcher_new_group (const dispatcher_options_t *options);
 
 /*  Starts a job, and sends it at once if possible. */
 void dispatcher_start (dispatcher_t *self, dispatch_t *job);
@@ -75,14 +80,18 @@ void dispatcher_cork (dispatcher_t *self, bool corked);
 size_t dispatcher_pending (const dispatcher_t *self);
 /*  Sends nothing more. Only writes in flight are still awaited, since a node may carry them out. */
 void dispatcher_stop (dispatcher_t *self);
+/*  Works like dispatcher_stop, but awaits nothing. */
+void dispatcher_abort (dispatcher_t *self);
 
-/*  Returns the largest number that dispatcher_poll may return. */
+/*  Returns the largest number that dispatcher_poll may return; with `on_demand`, for now. */
 size_t dispatcher_max_items (const dispatcher_t *self);
 /*  Writes a poll item for each link, the given ones first, and returns their number. */
 size_t dispatcher_poll (const dispatcher_t *self, struct pollfd *items);
 /*  When to call dispatcher_wake even without an event; UINT64_MAX: never. */
 uint64_t dispatcher_due_ms (const dispatcher_t *self);
-/*  Takes the `revents` of the items of dispatcher_poll. */
+/*  Returns the connection of the only job's only try, or NULL. A wait for it can replace a poll. */
+struct channel *dispatcher_lone_channel (const dispatcher_t *self);
+/*  Takes the `revents` of the items of dispatcher_poll, or NULL without a poll. */
 void dispatcher_wake (dispatcher_t *self, const struct pollfd *items);
 /*  Polls and wakes, for a caller without other descriptors. Waits until `until_us` at most. */
 void dispatcher_wait (dispatcher_t *self, uint64_t until_us);

@@ -5,7 +5,7 @@
  *                │   └───────┴────────┤ a try has failed
  *                └───── paused ◀──────┘ and so has each node
  *
- *  New jobs may wait for room in the window (dispatch_pace_t), and resends need room too.
+ *  New jobs may wait for room in their group's window (dispatch_pace_t), and so may resends.
  *  A hedged read becomes ready again, and is also listed in `hedges`. Its earlier try returns to
  *  `flying` if that is answered first, or if the later one fails.
  *
@@ -24,34 +24,42 @@
 #define PAUSE_MS 20u        /* after all nodes have failed; doubles until a job succeeds */
 #define CONNECT_LOOK_MS 10u /* no event tells when a link may connect again */
 
-struct dispatcher {
-    cw_client_t *client;
+struct dispatch_group {
     dispatcher_options_t options;
-    size_t nodes;            /* link i leads to node i % nodes */
-    link_t *links;           /* the watched links; for a blocking call, only that of its try */
-    try_queue_t *try_queues; /* one for each watched link */
-    size_t count, max_count;
-    size_t owners_end; /* Bulk requests go to owners only below this link. */
-    bool blocking;
-    bool skips_cluster_check; /* as in the job of a blocking call */
-    struct pollfd *items;
-    queue_t waiting, ready, paused, ended, hedges;
+    LIST_ENTRY (dispatch_group) link; /* while it has pending jobs */
     size_t pending;
+    queue_t waiting, ready;
     window_t window;
     size_t tries;          /* jobs that are held or flying */
     uint64_t bytes;        /* of the held and flying jobs */
     uint64_t answer_bytes; /* expected size of a read's reply, from recent ones */
     uint64_t batch_ms;     /* the deadline of a batch */
-    uint64_t expiry_ms;    /* no try times out earlier */
-    uint64_t resume_ms;    /* when the paused jobs become ready */
+};
+
+struct dispatcher {
+    cw_client_t *client;
+    dispatcher_options_t options;
+    size_t nodes;            /* link i leads to node i % nodes */
+    try_queue_t *try_queues; /* one for each watched link, which are the client's first ones */
+    size_t count, max_count;
+    size_t owners_end;    /* Bulk requests go to owners only below this link. */
+    struct pollfd *items; /* of dispatcher_wait */
+    dispatch_group_t *own;
+    LIST_HEAD (, dispatch_group) groups;
+    queue_t paused, ended, hedges;
+    size_t pending;
+    uint64_t expiry_ms; /* no try times out earlier */
+    uint64_t resume_ms; /* when the paused jobs become ready */
     uint64_t pause_ms;
-    uint64_t look_ms; /* when a link needs another iteration */
-    uint64_t woke_ms; /* when this iteration began */
-    size_t visited;   /* links that this iteration has read; over `count` after its end */
-    bool stopped;
+    uint64_t look_ms;   /* when a link needs another iteration */
+    uint64_t woke_ms;   /* when this iteration began */
+    uint64_t tended_ms; /* when the last one began that has ended */
+    size_t visited;     /* links that this iteration has read; over `count` after its end */
+    bool stopped, aborted;
     buffer_t buffer;
-    data_request_t *prepared;
-    char *message; /* of CALL_MESSAGE_CHARS */
+    data_request_t prepared;
+    const dispatch_t *prepared_job; /* whose request `prepared` holds */
+    char message[CALL_MESSAGE_CHARS];
 };
 
 /* ---- job_flow.c ---- */
@@ -66,19 +74,18 @@ void job_flow_move (dispatcher_t *self, dispatch_t *job, dispatch_state_t state)
 uint64_t job_flow_deadline_ms (const dispatcher_t *self, const dispatch_t *job);
 uint64_t job_flow_flying_expiry_ms (const dispatcher_t *self, const dispatch_t *job);
 /*  Postpones the deadline of a batch. */
-void job_flow_note_progress (dispatcher_t *self, uint64_t now_ms);
+void job_flow_note_progress (dispatcher_t *self, const dispatch_t *job, uint64_t now_ms);
 /*  Ends a held or flying try, and moves its job to the state `next`. */
 void job_flow_end_try (dispatcher_t *self, dispatch_t *job, dispatch_state_t next);
 /*  Schedules the end of the pause that the job is about to begin. */
 void job_flow_plan_pause (dispatcher_t *self, dispatch_t *job, uint64_t now_ms);
 /*  Whether the window lets the job begin a try. */
-bool job_flow_has_room (const dispatcher_t *self, const dispatch_t *job);
-/*  Returns the first ready job, or NULL. Jobs that have begun come before those that wait, so the
- *  cluster finishes what it has worked for. */
-dispatch_t *job_flow_first_ready (dispatcher_t *self);
+bool job_flow_has_room (const dispatch_t *job);
+/*  Returns a group's first ready job, or NULL. Jobs that have begun come before those that wait, so
+ *  the cluster finishes what it has worked for. */
+dispatch_t *job_flow_first_ready (dispatcher_t *self, dispatch_group_t *group);
 /*  Tells the window how a try has ended. CW_NO_NODE stands for a broken connection. */
-void job_flow_adapt_window (dispatcher_t *self, const dispatch_t *job, cw_status_t status,
-                            uint64_t now_ms);
+void job_flow_adapt_window (const dispatch_t *job, cw_status_t status, uint64_t now_ms);
 /*  Makes a late read ready for a second try. The reply to its first one still counts. */
 void job_flow_hedge (dispatcher_t *self, dispatch_t *job);
 /*  Stops waiting for the earlier try of a hedged read, if there is one. */
@@ -93,16 +100,14 @@ void job_flow_fail_try (dispatcher_t *self, dispatch_t *job, retry_step_t step, 
 
 /*  Whether the link leads to a node of cw_new. */
 bool sender_is_given (const dispatcher_t *self, const link_t *link);
-/*  Whether the link is connected to a node that may get requests. It may greet the node first. */
-bool sender_may_carry (dispatcher_t *self, link_t *link, uint64_t now_ms);
+/*  Whether the link is connected to a node that may get the job, or with NULL any job. It may greet
+ *  the node first. */
+bool sender_may_carry (dispatcher_t *self, link_t *link, const dispatch_t *job, uint64_t now_ms);
 /*  Builds the job's request in `self->prepared`. */
 request_t *sender_prepare (dispatcher_t *self, dispatch_t *job);
 /*  Sends the first held try of a link, whose request is given. Returns whether it has left the
  *  queue. */
 bool sender_send (dispatcher_t *self, dispatch_t *job, request_t *request, uint64_t now_us);
-/*  Does the client's background work for a blocking call, whose tries are on these links. Returns
- *  true while that work goes on. */
-bool sender_tend_beside (dispatcher_t *self, size_t link, uint64_t now_ms);
 /*  Begins a try of each ready job that the window has room for. */
 void sender_begin_tries (dispatcher_t *self);
 

@@ -7,14 +7,14 @@
 
 try_queue_t *job_flow_tries (const dispatcher_t *self, const dispatch_t *job)
 {
-    return &self->try_queues[self->blocking ? 0 : job->link];
+    return &self->try_queues[job->link];
 }
 
 queue_t *job_flow_queue (dispatcher_t *self, const dispatch_t *job)
 {
     switch (job->state) {
-    case DISPATCH_WAITING: return &self->waiting;
-    case DISPATCH_READY: return &self->ready;
+    case DISPATCH_WAITING: return &job->group->waiting;
+    case DISPATCH_READY: return &job->group->ready;
     case DISPATCH_HELD: return &job_flow_tries (self, job)->held;
     case DISPATCH_FLYING: return &job_flow_tries (self, job)->flying;
     case DISPATCH_PAUSED: return &self->paused;
@@ -32,26 +32,28 @@ void job_flow_move (dispatcher_t *self, dispatch_t *job, dispatch_state_t state)
     dispatch_enter (job, state);
     queue_t *to = job_flow_queue (self, job);
     TAILQ_INSERT_TAIL (to, job, queue);
+    if (state == DISPATCH_READY && job->single) /* It may wait for room behind more patient jobs. */
+        self->expiry_ms = MIN (self->expiry_ms, job->deadline_ms);
 }
 
 uint64_t job_flow_deadline_ms (const dispatcher_t *self, const dispatch_t *job)
 {
-    return self->stopped ? 0 : MAX (job->deadline_ms, self->batch_ms);
+    return self->stopped ? 0 : MAX (job->deadline_ms, job->group->batch_ms);
 }
 
 uint64_t job_flow_flying_expiry_ms (const dispatcher_t *self, const dispatch_t *job)
 {
     if (self->stopped)
-        return job->request.write ? job->try.until_ms : 0;
+        return job->request.write && !self->aborted ? job->try.until_ms : 0;
     uint64_t expiry_ms =
         try_queue_flying_expiry_ms (job_flow_tries (self, job), job, self->client, self->woke_ms);
     return MIN (expiry_ms, job_flow_deadline_ms (self, job));
 }
 
-void job_flow_note_progress (dispatcher_t *self, uint64_t now_ms)
+void job_flow_note_progress (dispatcher_t *self, const dispatch_t *job, uint64_t now_ms)
 {
-    if (self->options.batch)
-        self->batch_ms = now_ms + (uint64_t) self->client->timeout_ms;
+    if (job->group->options.batch)
+        job->group->batch_ms = now_ms + (uint64_t) self->client->timeout_ms;
 }
 
 void job_flow_end_try (dispatcher_t *self, dispatch_t *job, dispatch_state_t next)
@@ -65,8 +67,8 @@ void job_flow_end_try (dispatcher_t *self, dispatch_t *job, dispatch_state_t nex
         job->request.plain && job->in_doubt && link_clock (link, 1) == 0; /* no `until` */
     if (tries->flying_count == 0 && !may_land)
         link->watch.pinned_until_ms = 0;
-    self->tries--;
-    self->bytes -= job->try.bytes;
+    job->group->tries--;
+    job->group->bytes -= job->try.bytes;
     job_flow_move (self, job, next);
 }
 
@@ -80,25 +82,26 @@ void job_flow_plan_pause (dispatcher_t *self, dispatch_t *job, uint64_t now_ms)
 
 /* ---- the window ---- */
 
-bool job_flow_has_room (const dispatcher_t *self, const dispatch_t *job)
+bool job_flow_has_room (const dispatch_t *job)
 {
+    const dispatch_group_t *group = job->group;
     return job->pace < PACE_BEGUN ||
-           window_has_room (&self->window, window_places (self->tries, self->bytes));
+           window_has_room (&group->window, window_places (group->tries, group->bytes));
 }
 
-dispatch_t *job_flow_first_ready (dispatcher_t *self)
+dispatch_t *job_flow_first_ready (dispatcher_t *self, dispatch_group_t *group)
 {
-    dispatch_t *job = TAILQ_FIRST (&self->waiting);
-    if (job && TAILQ_EMPTY (&self->ready) && (self->stopped || job_flow_has_room (self, job))) {
+    dispatch_t *job = TAILQ_FIRST (&group->waiting);
+    if (job && TAILQ_EMPTY (&group->ready) && (self->stopped || job_flow_has_room (job))) {
         job->deadline_ms = clock_now_ms () + job->timeout_ms;
         job_flow_move (self, job, DISPATCH_READY);
     }
-    return TAILQ_FIRST (&self->ready);
+    return TAILQ_FIRST (&group->ready);
 }
 
-void job_flow_adapt_window (dispatcher_t *self, const dispatch_t *job, cw_status_t status,
-                            uint64_t now_ms)
+void job_flow_adapt_window (const dispatch_t *job, cw_status_t status, uint64_t now_ms)
 {
+    dispatch_group_t *group = job->group;
     if (job->pace < PACE_BEGUN)
         return;
     uint32_t usual_ms = job->try.limits.silent_ms + job->try.limits.upload_ms;
@@ -107,21 +110,21 @@ void job_flow_adapt_window (dispatcher_t *self, const dispatch_t *job, cw_status
                                     .limit_ms = job->request.prefers_first_owner
                                                     ? job->try_timeout_ms
                                                     : MIN (usual_ms, job->try_timeout_ms / 2),
-                                    .flying = window_places (self->tries, self->bytes),
+                                    .flying = window_places (group->tries, group->bytes),
                                     .bytes = job->try.bytes,
                                     .write = job->request.write};
     if (status == CW_OVERLOADED || status == CW_NO_NODE)
-        window_take (&self->window, WINDOW_REFUSAL, &sample);
+        window_take (&group->window, WINDOW_REFUSAL, &sample);
     else if (status == CW_TIMEOUT || status == CW_UNKNOWN)
-        window_take (&self->window, WINDOW_TIMEOUT, &sample);
+        window_take (&group->window, WINDOW_TIMEOUT, &sample);
     else if ((status != CW_OK && status != CW_NOT_FOUND) ||
              window_places (1, job->coming_bytes) > 1)
         return; /* A read says nothing of the room for the large write after it. */
     else if (job->pace == PACE_YIELDS &&
              job->request.key.size > 0) /* A listing is slow by itself. */
-        window_take (&self->window, WINDOW_DELAY, &sample);
+        window_take (&group->window, WINDOW_DELAY, &sample);
     else
-        window_take (&self->window, WINDOW_SUCCESS, &sample);
+        window_take (&group->window, WINDOW_SUCCESS, &sample);
 }
 
 /* ---- hedges ---- */
@@ -145,23 +148,19 @@ static void s_unhedge (dispatcher_t *self, dispatch_t *job)
 {
     if (job->state != DISPATCH_READY)
         job_flow_end_try (self, job, DISPATCH_READY);
-    TAILQ_REMOVE (&self->ready, job, queue);
+    TAILQ_REMOVE (&job->group->ready, job, queue);
     TAILQ_REMOVE (&self->hedges, job, hedges);
     dispatch_unhedge (job, self->client, self->woke_ms);
     dispatch_enter (job, DISPATCH_FLYING);
     try_queue_t *tries = job_flow_tries (self, job);
-    if (self->blocking) {
-        self->links = &self->client->links[job->link];
-        tries->connection_id = job->hedged.connection_id;
-    }
     dispatch_t *later = try_queue_find (tries, job->try.id);
     if (later)
         TAILQ_INSERT_BEFORE (later, job, queue);
     else
         TAILQ_INSERT_TAIL (&tries->flying, job, queue);
     tries->flying_count++;
-    self->tries++;
-    self->bytes += job->try.bytes;
+    job->group->tries++;
+    job->group->bytes += job->try.bytes;
     self->expiry_ms = 0;
 }
 

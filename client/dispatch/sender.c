@@ -15,10 +15,10 @@ bool sender_is_given (const dispatcher_t *self, const link_t *link)
     return link < self->client->links + self->client->given;
 }
 
-bool sender_may_carry (dispatcher_t *self, link_t *link, uint64_t now_ms)
+bool sender_may_carry (dispatcher_t *self, link_t *link, const dispatch_t *job, uint64_t now_ms)
 {
     cw_client_t *client = self->client;
-    if (link_connection_id (link) == 0 || self->skips_cluster_check)
+    if (link_connection_id (link) == 0 || (job && job->skips_cluster_check))
         return link_connection_id (link) != 0;
     if (sender_is_given (self, link))
         cluster_check_greet (client, link);
@@ -30,11 +30,9 @@ bool sender_may_carry (dispatcher_t *self, link_t *link, uint64_t now_ms)
 
 request_t *sender_prepare (dispatcher_t *self, dispatch_t *job)
 {
-    if (self->options.prepare)
-        self->options.prepare (self->options.argument, job, self->prepared);
-    else
-        self->prepared->call = *(const call_t *) self->options.argument;
-    return dispatch_prepare (job, self->client, self->prepared);
+    job->group->options.prepare (job->group->options.argument, job, &self->prepared);
+    self->prepared_job = job;
+    return dispatch_prepare (job, self->client, &self->prepared);
 }
 
 /*  Returns until when a try that is sent now keeps its connection from being replaced. A new one
@@ -57,7 +55,7 @@ bool sender_send (dispatcher_t *self, dispatch_t *job, request_t *request, uint6
     try_queue_t *tries = job_flow_tries (self, job);
     if (tries->connection_id == 0 || tries->connection_id != link_connection_id (link) ||
         (link_pollfd (link).events & POLLOUT) || health_check_is_replacing (link) ||
-        !sender_may_carry (self, link, now_ms))
+        !sender_may_carry (self, link, job, now_ms))
         return false;
     if (!dispatch_encode (job, self->client, request, try_queue_bytes_ahead (tries, job), now_ms,
                           job_flow_deadline_ms (self, job), &self->buffer))
@@ -85,16 +83,6 @@ bool sender_send (dispatcher_t *self, dispatch_t *job, request_t *request, uint6
     return true;
 }
 
-bool sender_tend_beside (dispatcher_t *self, size_t link, uint64_t now_ms)
-{
-    const dispatch_t *hedged = TAILQ_FIRST (&self->hedges);
-    size_t index = (size_t) (self->links - self->client->links);
-    failover_read (self->client, link, hedged ? hedged->hedged.link : SIZE_MAX, now_ms);
-    bool busy = failover_tend (self->client, SIZE_MAX, now_ms);
-    self->links = &self->client->links[index];
-    return busy;
-}
-
 /*  Returns true if an increment has its ticket, but so little time that sending it would only turn
  *  a clean failure into `unknown`. The job then gets that error, unless a node has refused it. */
 static bool s_refuses_late_increment (const dispatcher_t *self, dispatch_t *job, uint64_t now_ms)
@@ -108,13 +96,12 @@ static bool s_refuses_late_increment (const dispatcher_t *self, dispatch_t *job,
     return late;
 }
 
-void sender_begin_tries (dispatcher_t *self)
+static void s_begin_tries (dispatcher_t *self, dispatch_group_t *group)
 {
     dispatch_t *job;
-    while ((job = job_flow_first_ready (self))) {
+    while ((job = job_flow_first_ready (self, group))) {
         uint64_t now_us = clock_now_us (), now_ms = now_us / 1000;
-        bool failed = self->blocking ? job->message != NULL : job->status != CW_NO_NODE;
-        uint64_t left_ms = failed && job->hedged.id == 0
+        uint64_t left_ms = job->status != CW_NO_NODE && job->hedged.id == 0
                                ? MIN (DISPATCH_LEFT_MS, job->try.limits.silent_ms / 2)
                                : 0;
         if (dispatch_withdraws (job) || s_refuses_late_increment (self, job, now_ms) ||
@@ -122,47 +109,35 @@ void sender_begin_tries (dispatcher_t *self)
             job_flow_move (self, job, DISPATCH_ENDED);
             continue;
         }
-        if (!job_flow_has_room (self, job))
+        if (!job_flow_has_room (job))
             return;
         request_t *request = sender_prepare (self, job);
         if (s_refuses_late_increment (self, job, now_ms)) { /* Its ticket is from the cache. */
             job_flow_move (self, job, DISPATCH_ENDED);
             continue;
         }
-        if (self->blocking) {
-            if (sender_tend_beside (self, SIZE_MAX, now_ms))
-                self->look_ms = MIN (self->look_ms, now_ms + CONNECT_LOOK_MS);
-            dispatch_route (job, self->client, &self->prepared->call, now_ms);
-            self->links = &self->client->links[job->link];
-            self->skips_cluster_check = job->skips_cluster_check;
-            try_queue_open (self->try_queues, self->links, now_us);
-        } else
-            dispatch_choose (job, self->client, request, self->options.connections > 0, self->count,
-                             MIN (self->count, self->owners_end), now_ms);
-        if (counter_drops_ticket (&job->counter, &self->client->links[job->link], now_ms)) {
-            job->tries = 0;
+        dispatch_choose (job, self->client, request, self->options.connections > 0, self->count,
+                         MIN (self->count, self->owners_end), now_ms);
+        link_t *link = &self->client->links[job->link];
+        try_queue_t *tries = job_flow_tries (self, job);
+        if (self->options.on_demand && tries->flying_count == 0 && TAILQ_EMPTY (&tries->held))
+            try_queue_open (tries, link, now_us);
+        if (counter_drops_ticket (&job->counter, link, now_ms))
             continue;
-        }
-        uint64_t reply_bytes = job->request.write || job->counter.needed ? 0 : self->answer_bytes;
+        uint64_t reply_bytes = job->request.write || job->counter.needed ? 0 : group->answer_bytes;
         uint64_t bytes =
             data_value_bytes (request) + request->context.size + job->coming_bytes + reply_bytes;
         dispatch_begin_try (job, self->client, (uint32_t) bytes, now_ms);
-        self->tries++;
-        self->bytes += job->try.bytes;
+        group->tries++;
+        group->bytes += job->try.bytes;
         job_flow_move (self, job, DISPATCH_HELD);
-        if (job != TAILQ_FIRST (job_flow_queue (self, job)) ||
-            !sender_send (self, job, request, now_us))
+        if (job != TAILQ_FIRST (&tries->held) || !sender_send (self, job, request, now_us))
             self->look_ms = 0;
     }
 }
 
-void dispatcher_start (dispatcher_t *self, dispatch_t *job)
+void sender_begin_tries (dispatcher_t *self)
 {
-    uint64_t now_ms = clock_now_ms ();
-    dispatch_begin (job, self->client, self->nodes, self->options.persists, now_ms);
-    job_flow_note_progress (self, now_ms);
-    self->pending++;
-    job->pace = self->options.batch ? PACE_BEGUN : job->pace;
-    job_flow_move (self, job, job->pace == PACE_YIELDS ? DISPATCH_WAITING : DISPATCH_READY);
-    sender_begin_tries (self);
+    for (dispatch_group_t *its = LIST_FIRST (&self->groups); its; its = LIST_NEXT (its, link))
+        s_begin_tries (self, its);
 }

@@ -12,8 +12,6 @@
 #include "dispatch.h"
 #include "client/transport/link.h"
 
-typedef TAILQ_HEAD (queue, dispatch) queue_t;
-
 typedef struct {
     queue_t held;   /* tries that wait for the connection, its greeting, or room in its socket */
     queue_t flying; /* tries that were sent, in the order of their ids */
@@ -29,6 +27,8 @@ typedef struct {
 
 /*  Initializes an empty queue, and checks whether the idle link has lost its connection. */
 void try_queue_open (try_queue_t *self, link_t *link, uint64_t now_us);
+/*  Moves a queue to another address. */
+void try_queue_move (try_queue_t *self, try_queue_t *from);
 /*  Returns the first job whose flying try has this id or a later one, or NULL. */
 dispatch_t *try_queue_find (const try_queue_t *self, uint64_t id);
 /*  Returns the bytes of the flying writes, behind which a large try would wait; else 0. */
@@ -41,10 +41,10 @@ void try_queue_take_reply (const try_queue_t *self, link_t *link, const dispatch
  *  queue. */
 void try_queue_take_other_reply (const try_queue_t *self, link_t *link, const write_reply_t *head,
                                  uint64_t now_ms);
-/*  Watches `count` links for silence (health_check.h), each with its queue, and sends their probes.
+/*  Watches the first `count` links for silence (health_check.h), and sends their probes.
  *  Lowers `due_ms` to when that is due again, or to 0 if tries may have expired by it. */
-void try_queue_watch (try_queue_t *queues, link_t *links, size_t count, cw_client_t *client,
-                      uint64_t now_ms, uint64_t *due_ms);
+void try_queue_watch (try_queue_t *queues, size_t count, cw_client_t *client, uint64_t now_ms,
+                      uint64_t *due_ms);
 /*  Returns when a flying try is hedged, or UINT64_MAX. */
 uint64_t try_queue_hedge_ms (const dispatch_t *job, const cw_client_t *client);
 /*  These return when a try is given up, ignoring its job's deadline. Each reply to the oldest try

@@ -1,4 +1,5 @@
 /*  upkeep.c - the end of a dispatcher's iteration: connections, time-outs and pauses. */
+#include <stdlib.h>
 #include <sys/param.h>
 
 #include "client/mode.h"
@@ -8,8 +9,10 @@
 #include "client/routing/health_check.h"
 #include "client/routing/owners.h"
 #include "dispatcher_state.h"
+#include "messages/memory.h"
 
 #define PAUSE_MS_MAX 320u
+#define SWEEP_MS 10u /* between two walks through the jobs that wait for room */
 
 /*  Returns true if the tries that wait for this link end at once. */
 static bool s_is_barred (const dispatcher_t *self, const link_t *link)
@@ -62,8 +65,8 @@ static void s_break_flying (dispatcher_t *self, try_queue_t *tries)
     uint64_t now_ms = self->woke_ms;
     for (dispatch_t *job = TAILQ_FIRST (&tries->flying), *after; job; job = after) {
         after = TAILQ_NEXT (job, queue);
-        if (self->options.batch) /* As many tries could break its next connection too. */
-            job_flow_adapt_window (self, job, CW_NO_NODE, now_ms);
+        if (job->group->options.batch) /* As many tries could break its next connection too. */
+            job_flow_adapt_window (job, CW_NO_NODE, now_ms);
         job_flow_fail_try (self, job, retry_after_break (job, self->client, now_ms), now_ms);
     }
 }
@@ -81,7 +84,7 @@ static void s_expire_flying (dispatcher_t *self, try_queue_t *tries)
             continue;
         }
         if (!dispatch_leaves_ready_link (job, self->client, now_ms))
-            job_flow_adapt_window (self, job, CW_TIMEOUT, now_ms);
+            job_flow_adapt_window (job, CW_TIMEOUT, now_ms);
         if (expiry_ms > now_ms)
             job_flow_hedge (self, job);
         else if (tries->connection_id == 0)
@@ -92,26 +95,36 @@ static void s_expire_flying (dispatcher_t *self, try_queue_t *tries)
     }
 }
 
+/*  Ends the single calls whose time is over while they wait for room in the window. */
+static void s_expire_ready (dispatcher_t *self, dispatch_group_t *group)
+{
+    for (dispatch_t *job = TAILQ_FIRST (&group->ready), *after; job && job->single; job = after) {
+        after = TAILQ_NEXT (job, queue);
+        if (job->deadline_ms <= self->woke_ms)
+            job_flow_move (self, job, DISPATCH_ENDED);
+        else
+            self->expiry_ms =
+                MIN (self->expiry_ms, MAX (job->deadline_ms, self->woke_ms + SWEEP_MS));
+    }
+}
+
 /*  Advances a link's connection, and sends the tries that it holds. While the client `searches`, it
  *  closes no link to a member. */
 static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link, bool searches)
 {
-    if (tries->connection_id != link_connection_id (link)) {
+    if (tries->connection_id != link_connection_id (link))
         s_break_flying (self, tries);
-        if (self->blocking && link != self->links)
-            return; /* The call is back at its earlier try. */
-    }
+    const dispatch_t *first = TAILQ_FIRST (&tries->held);
     bool given = sender_is_given (self, link);
-    if (!given && !self->blocking && !searches && TAILQ_EMPTY (&tries->held) &&
-        tries->flying_count == 0)
+    if (!given && !searches && !first && tries->flying_count == 0)
         owners_tend (self->client, link, self->woke_ms);
-    bool wanted =
-        self->blocking || (given && self->options.connections) || !TAILQ_EMPTY (&tries->held) ||
-        link_pollfd (link).fd >= 0 ||
-        (given && client_discovers_eagerly (self->client) && self->client->members.learn_ms == 0);
+    bool learns = client_discovers_eagerly (self->client) && self->client->members.learn_ms == 0;
+    bool is_kept = given && !self->options.on_demand && (self->options.connections || learns);
+    bool wanted = first || is_kept || link_pollfd (link).fd >= 0;
     tries->connection_id = wanted && link_connected (link) ? link_connection_id (link) : 0;
     health_check_take_handshake (self->client, link, self->woke_ms);
-    bool waits = wanted && !sender_may_carry (self, link, self->woke_ms);
+    bool waits = (self->options.on_demand ? first != NULL : wanted) &&
+                 !sender_may_carry (self, link, first, self->woke_ms);
     tries->unverified = waits && (!given || cluster_check_rejects (self->client, link));
     if (waits && self->pending > 0)
         self->look_ms = MIN (self->look_ms, self->woke_ms + CONNECT_LOOK_MS);
@@ -127,47 +140,52 @@ static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link, bool s
 
 void upkeep_follow_ring (dispatcher_t *self)
 {
-    direct_routing_take (self->client, MAX (self->count, self->client->given));
-    self->links = self->client->links;
-    for (; self->count < MIN (self->client->count, self->max_count); self->count++) {
-        try_queue_open (&self->try_queues[self->count], &self->links[self->count], clock_now_us ());
-        self->try_queues[self->count].readable = true; /* A reply may be buffered already. */
-    }
+    direct_routing_take (self->client);
+    size_t count = MIN (self->client->count, self->max_count);
+    if (count <= self->count)
+        return;
+    try_queue_t *queues = memory_new (count, sizeof *queues);
+    for (size_t i = 0; i < self->count; i++)
+        try_queue_move (&queues[i], &self->try_queues[i]);
+    for (; self->count < count; self->count++)
+        try_queue_open (&queues[self->count], &self->client->links[self->count], clock_now_us ());
+    free (self->try_queues);
+    self->try_queues = queues;
+    self->items = memory_resize (self->items, count, sizeof *self->items);
 }
 
 void upkeep_end_iteration (dispatcher_t *self)
 {
     cw_client_t *client = self->client;
-    bool busy = self->blocking ? sender_tend_beside (self, (size_t) (self->links - client->links),
-                                                     self->woke_ms)
-                               : failover_tend (client, self->max_count, self->woke_ms);
+    bool busy = failover_tend (client, self->max_count, self->woke_ms);
     bool due = self->woke_ms >= self->expiry_ms;
     bool searches = client->members.needed || client->check.began_ms > 0 ||
                     self->woke_ms <= client->members.search_until_ms;
     self->look_ms = busy && self->pending > 0 ? self->woke_ms + CONNECT_LOOK_MS : UINT64_MAX;
     self->visited = SIZE_MAX;
-    if (!self->blocking)
-        upkeep_follow_ring (self);
+    self->tended_ms = self->woke_ms;
+    upkeep_follow_ring (self);
     if (due)
         self->expiry_ms = UINT64_MAX;
-    try_queue_watch (self->try_queues, self->links, self->count, self->client, self->woke_ms,
-                     &self->expiry_ms);
+    for (auto its = LIST_FIRST (&self->groups); due && its; its = LIST_NEXT (its, link))
+        s_expire_ready (self, its);
+    try_queue_watch (self->try_queues, self->count, client, self->woke_ms, &self->expiry_ms);
     for (size_t i = 0; i < self->count; i++) {
         try_queue_t *tries = &self->try_queues[i];
-        s_tend (self, tries, &self->links[i], searches);
-        if (s_is_barred (self, &self->links[i]))
+        s_tend (self, tries, &client->links[i], searches);
+        if (s_is_barred (self, &client->links[i]))
             s_fail_held (self, tries);
         else
             s_expire_held (self, tries);
         /* Another node may have become better than an unresponsive one. */
-        if (due || node_health_is_unresponsive (&self->links[i].health))
+        if (due || node_health_is_unresponsive (&client->links[i].health))
             s_expire_flying (self, tries);
     }
     if (self->woke_ms >= self->resume_ms || self->stopped) {
         self->resume_ms = UINT64_MAX;
         for (dispatch_t *job = TAILQ_FIRST (&self->paused), *after; job; job = after) {
             after = TAILQ_NEXT (job, queue);
-            if (job->resume_ms <= self->woke_ms)
+            if (job->resume_ms <= self->woke_ms || self->aborted)
                 job_flow_move (self, job, DISPATCH_READY);
             else
                 self->resume_ms = MIN (self->resume_ms, job->resume_ms);

@@ -5,7 +5,7 @@
  *
  *  A client's cluster is that of its directory. A stranger at a given address begins a *check*: the
  *  client asks its whole list of nodes for `status`, and affinity.h judges the answers. The time
- *  between two blocking calls does not count as a node's silence. A client for a learned member
+ *  between two calls does not count as a node's silence. A client for a learned member
  *  *expects* a fixed cluster instead.
  *
  *  An address that a host name had earlier may belong to anyone now. So a stranger counts only if a

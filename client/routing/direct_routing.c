@@ -88,8 +88,8 @@ static bool s_needs_link (const cw_client_t *client, const routing_node_t *node)
     return node->is_home || (client->mode == CLIENT_DIRECT && node->endpoint);
 }
 
-/*  Marks the links that the ring needs, and removes the others from `fixed` on. Members stay. */
-static void s_prune (cw_client_t *client, const routing_table_t *route, size_t fixed)
+/*  Marks the links that the ring needs, and closes the others. Members stay. */
+static void s_prune (cw_client_t *client, const routing_table_t *route)
 {
     for (size_t i = 0; i < client->count; i++)
         client->links[i].in_ring = false;
@@ -100,13 +100,8 @@ static void s_prune (cw_client_t *client, const routing_table_t *route, size_t f
         if (link != SIZE_MAX)
             client->links[link].in_ring = true;
     }
-    size_t count = 0;
-    for (size_t i = 0; i < client->count; i++)
-        if (i < fixed || client->links[i].in_ring || client->links[i].member.listed)
-            client->links[count++] = client->links[i];
-        else
-            link_clear (&client->links[i]);
-    client->count = count;
+    for (size_t i = client->given; i < client->count; i++)
+        link_close_if_unused (&client->links[i]);
 }
 
 /*  Gives each needed node a link. Remaining nodes keep their connections. A dispatcher uses a
@@ -128,7 +123,7 @@ static void s_relink (cw_client_t *client, routing_table_t *route)
 
 /*  Adopts the ring if it is newer than ours. A ring with another cluster id is adopted if
  *  the client now belongs to that cluster. */
-static void s_consider (cw_client_t *client, routing_table_t *route, size_t fixed)
+static void s_consider (cw_client_t *client, routing_table_t *route)
 {
     direct_routing_t *self = client->routing;
     const routing_table_t *ours = &self->route;
@@ -143,7 +138,7 @@ static void s_consider (cw_client_t *client, routing_table_t *route, size_t fixe
     bool older = ring && (!same || route->version < ours->version);
     if (older && self->asked_ms < self->confirmed_ms + HOMES_TRUST_MS)
         return;
-    s_prune (client, route, fixed);
+    s_prune (client, route);
     s_relink (client, route);
     routing_table_clear (&self->route);
     self->route = *route;
@@ -153,7 +148,7 @@ static void s_consider (cw_client_t *client, routing_table_t *route, size_t fixe
     client->traffic.rings++;
 }
 
-void direct_routing_take (cw_client_t *client, size_t fixed)
+void direct_routing_take (cw_client_t *client)
 {
     direct_routing_t *self = client->routing;
     if (!self || !self->asked || !client->links[self->asked_link].queries[QUERY_RING].answer.data)
@@ -172,7 +167,7 @@ void direct_routing_take (cw_client_t *client, size_t fixed)
             greeting_note_cluster (link, bytes_text (route.id));
     }
     if (route.partitions > 0)
-        s_consider (client, &route, fixed);
+        s_consider (client, &route);
     routing_table_clear (&route);
     bytes_clear (&frame);
 }
@@ -239,33 +234,25 @@ static bool s_slower (const link_t *first, const link_t *second, bool write, uin
     return quick_us && s_slowness_us (first, write, now_ms) > 2 * quick_us + HOMES_SLOWER_US;
 }
 
-/*  Advances a home's connection between two calls. Returns whether it may carry a request. */
+/*  Advances a home's connection. Returns whether it may carry a request. */
 static bool s_is_ready (cw_client_t *client, size_t node)
 {
     link_t *link = &client->links[node];
-    if (!link_connected (link))
-        return false;
-    if (node < client->given ? !cluster_check_rejects (client, link)
-                             : direct_routing_admits (client, link))
-        return true;
-    discovery_read (client, link);
-    return direct_routing_admits (client, link);
+    return link_connected (link) && (node < client->given ? !cluster_check_rejects (client, link)
+                                                          : direct_routing_admits (client, link));
 }
 
 size_t direct_routing_first (cw_client_t *client, bytes_t key, bool write, size_t otherwise,
-                             uint64_t now_ms)
+                             uint64_t *homes, uint64_t now_ms)
 {
     direct_routing_t *self = client->routing;
-    if (self->asked)
-        discovery_read (client, &client->links[self->asked_link]);
-    direct_routing_take (client, client->given);
     uint16_t nodes[LIMIT_N];
     size_t count = routing_table_homes (&self->route, key, nodes);
     size_t best = SIZE_MAX;
     for (size_t i = 0; i < count; i++) {
         size_t node = self->route.nodes[nodes[i]].link;
         link_t *link = &client->links[node];
-        link->home = client->traffic.requests;
+        *homes |= UINT64_C (1) << node % 64;
         if (direct_routing_open (client, node, now_ms) || link_state (link, now_ms) != NODE_UP)
             continue;
         if (!s_is_ready (client, node)) {

@@ -1,7 +1,7 @@
 /*  direct_routing.h - direct routing (Dynamo 6.4): a call starts at one of its key's homes.
  *
  *  No request waits for routing. The client requests the ring after an answered call, on the same
- *  connection, and reads the reply when the next call begins. It connects to a home when a key of
+ *  connection, and reads the reply during the next call. It connects to a home when a key of
  *  that home is used. Until the connection is up, or if the table is wrong, node_order.h chooses
  *  the node: any node serves any key.
  *
@@ -32,14 +32,13 @@ typedef struct direct_routing {
 /*  The client keeps the links that were added. */
 void direct_routing_destroy (direct_routing_t **self_p);
 
-/*  Starts a call about a key: adopts a ring, if one has arrived.
- *  Returns the home to try first, or `otherwise` if no home is connected and healthy. The links may
- *  move. */
+/*  Returns the home to try first, or `otherwise` if no home is connected and healthy. `homes` gets
+ *  the node_order_bit of each home. */
 size_t direct_routing_first (cw_client_t *client, bytes_t key, bool write, size_t otherwise,
-                             uint64_t now_ms);
-/*  Adopts a ring that has arrived, if any. The first `fixed` links, which must include the given
- *  ones, keep their indexes. A closed link among them that was not given may pass to a new node. */
-void direct_routing_take (cw_client_t *client, size_t fixed);
+                             uint64_t *homes, uint64_t now_ms);
+/*  Adopts a ring that has arrived, if any. Links keep their indexes, but a closed one that was not
+ *  given may pass to a new node. */
+void direct_routing_take (cw_client_t *client);
 /*  Returns true if the link is connected to a node of the ring's cluster. If the node has yet to
  *  show that, a greeting is sent. */
 bool direct_routing_admits (const cw_client_t *client, link_t *link);

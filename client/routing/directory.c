@@ -72,13 +72,18 @@ void directory_destroy (directory_t **self_p)
 void directory_lend (directory_t *self, cw_client_t *client)
 {
     client->mode = self ? CLIENT_SERVICE : CLIENT_COMMAND;
-    client->health_table = self ? &self->health_table : NULL;
-    for (link_t *link = client->links; link < client->links + client->count; link++)
-        node_health_share (&link->health, client->health_table, link->digest);
     if (self) {
         directory_destroy (&client->directory);
         client->directory = self;
+        directory_share_health (client);
     }
+}
+
+void directory_share_health (cw_client_t *client)
+{
+    client->health_table = &client->directory->health_table;
+    for (link_t *link = client->links; link < client->links + client->count; link++)
+        node_health_share (&link->health, client->health_table, link->digest);
 }
 
 /*  Call this after each change of the affinity or the entries. */
@@ -235,10 +240,17 @@ void directory_set_log (directory_t *self, cw_log_t *log)
     self->shared->log = log;
 }
 
-cw_log_t *directory_log (const cw_client_t *client)
+bool directory_has_log (const cw_client_t *client)
 {
-    cw_log_t *log = client->directory->shared->log;
-    return log ? log : client->log;
+    return client->directory->shared->log || client->log;
+}
+
+void directory_log (const cw_client_t *client, const char *sentence)
+{
+    if (client->directory->shared->log)
+        client->directory->shared->log (NULL, sentence);
+    else if (client->log)
+        client->log (client, NULL, sentence);
 }
 
 bool directory_trusts_first (const cw_client_t *client)
@@ -341,11 +353,10 @@ static void s_judge (directory_t *self, const cw_client_t *client, affinity_answ
     }
     char sentence[LIMIT_SENTENCE_BYTES] = "";
     s_write_warning (client, answers, self->verdict, &before, &affinity->own, sentence);
-    cw_log_t *log = directory_log (client);
     bool repeats = client_is_service (client) && self->verdict > AFFINITY_WAITS &&
                    now_ms >= self->logged_ms + REPEAT_MS;
-    if (log && *sentence && (repeats || strcmp (sentence, self->sentence) != 0)) {
-        log (client->log_argument, sentence);
+    if (*sentence && (repeats || strcmp (sentence, self->sentence) != 0)) {
+        directory_log (client, sentence);
         self->logged_ms = now_ms;
     }
     memcpy (self->sentence, sentence, sizeof sentence);

@@ -50,11 +50,13 @@ void directory_destroy (directory_t **self_p);
  *  (greeting.h). A service passes the directory that its clients share, which must outlive them.
  *  Other commands pass NULL, and do not fail over. */
 void directory_lend (directory_t *self, cw_client_t *client);
+/*  Keeps the client's unresponsive nodes in its directory, for the other clients of that. */
+void directory_share_health (cw_client_t *client);
 
 /*  Returns the row of the node that has answered, or NULL. Former members may share its name. */
 const member_status_t *directory_own_row (const status_reply_t *status, bool *has_left);
 /*  Takes the reply to `status` of a given node or a learned one. Returns the number of members, or
- *  0 if the reply does not name the client's cluster. A blocking client may read its reply much
+ *  0 if the reply does not name the client's cluster. An idle client may read its reply much
  *  later. So one that was asked for before the last taken reply changes nothing. */
 size_t directory_take (directory_t *self, const cw_client_t *client, const status_reply_t *status,
                        bool given, uint64_t asked_ms);
@@ -72,8 +74,9 @@ void directory_recall (directory_t *self, const directory_members_t *members);
 
 /*  Sets the log for strangers and changes of the cluster. Without one, each client uses its own. */
 void directory_set_log (directory_t *self, cw_log_t *log);
-/*  Returns the log that the client uses for warnings about its cluster, or NULL. */
-cw_log_t *directory_log (const cw_client_t *client);
+/*  These tell whether the client has a log for warnings about its cluster, and write to it. */
+bool directory_has_log (const cw_client_t *client);
+void directory_log (const cw_client_t *client, const char *sentence);
 
 /*  Returns false for a service with several given addresses, which begins with a cluster check. */
 bool directory_trusts_first (const cw_client_t *client);

@@ -27,11 +27,10 @@ void failover_search (cw_client_t *client, uint64_t now_ms);
  *  It uses the first `limit` links. It may add links and move them all, but each keeps its index.
  *  The caller reads the links. Returns true if it wants another call within some ms. */
 bool failover_tend (cw_client_t *client, size_t limit, uint64_t now_ms);
-/*  Reads the links on which failover_tend awaits an answer, for a client without an event loop.
- *  The links `busy` and `hedged` have tries, and are left out. SIZE_MAX is no link. */
-void failover_read (cw_client_t *client, size_t busy, size_t hedged, uint64_t now_ms);
-/*  Calls failover_read and failover_tend for a client that makes no calls. With `doubts`, a cluster
+/*  Returns true if failover_tend awaits an answer on this link, which nobody has polled. */
+bool failover_awaits (cw_client_t *client, size_t index, uint64_t now_ms);
+/*  Reads those links and calls failover_tend, for a client without jobs. With `doubts`, a cluster
  *  check begins when it is due: the caller has met a stranger on a connection of its own. */
-void failover_tend_idle (cw_client_t *client, bool doubts);
+void failover_tend_idle (cw_client_t *client, size_t limit, bool doubts);
 
 #endif

@@ -20,7 +20,7 @@
 bool health_check_lacks_majority (const cw_client_t *client, size_t count);
 /*  Records that the link's node is unresponsive. */
 void health_check_take_silence (link_t *link, uint64_t now_ms);
-/*  Records any message. It may have arrived long ago, between two blocking calls. So it ends a
+/*  Records any message. It may have arrived long ago, between two calls. So it ends a
  *  silence only if no other client checks the node. */
 void health_check_take_message (cw_client_t *client, link_t *link, uint64_t now_ms);
 /*  Counts a handshake as a message, if the link has finished one since the last message. */

@@ -121,8 +121,7 @@ static rank_t s_rank (const cw_client_t *client, node_choice_t choice, size_t in
                     .slow = outlier_is_slow (&link->health.outlier, now_ms) ||
                             (leaves_slow && node_order_is_unused_spare (client, index)),
                     .failed = leaves_slow && node_health_has_failed (&link->health),
-                    .no_home =
-                        client->mode == CLIENT_DIRECT && link->home != client->traffic.requests,
+                    .no_home = choice.homes && !(choice.homes & node_order_bit (choice, index)),
                     .not_given = index >= client->given,
                     .unconnected = !choice.connects && link_connection_id (link) == 0};
 }
@@ -159,7 +158,8 @@ bool node_order_has_other (const cw_client_t *client, node_choice_t choice, size
     return false;
 }
 
-void node_order_report (cw_client_t *client, const link_t *link, const char *reason)
+void node_order_report (cw_client_t *client, struct dispatch *job, const link_t *link,
+                        const char *reason)
 {
     client->traffic.failovers++;
     if (!client->log)
@@ -167,10 +167,10 @@ void node_order_report (cw_client_t *client, const link_t *link, const char *rea
     char sentence[LIMIT_ENDPOINT_BYTES + CALL_MESSAGE_CHARS + 64];
     snprintf (sentence, sizeof sentence, "%s: %s; for a while it is asked after the other nodes",
               link->endpoint, reason);
-    client->log (client->log_argument, sentence);
+    client->log (client, job, sentence);
 }
 
-void node_order_timed (cw_client_t *client, size_t node, unsigned class, uint32_t took_ms,
+bool node_order_timed (cw_client_t *client, size_t node, unsigned class, uint32_t took_ms,
                        uint64_t now_ms)
 {
     link_t *link = &client->links[node];
@@ -183,8 +183,7 @@ void node_order_timed (cw_client_t *client, size_t node, unsigned class, uint32_
             (!other->region[0] || strcmp (other->region, link->region) == 0))
             others[count++] = &other->health.outlier;
     }
-    if (outlier_take (&link->health.outlier, others, count, class, took_ms, now_ms))
-        node_order_report (client, link, "slow answers");
+    return outlier_take (&link->health.outlier, others, count, class, took_ms, now_ms);
 }
 
 void node_order_served (cw_client_t *client, size_t node, bytes_t region)

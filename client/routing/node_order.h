@@ -12,6 +12,7 @@
 
 #include "client/call.h"
 
+struct dispatch;
 struct link;
 
 typedef struct {
@@ -19,6 +20,7 @@ typedef struct {
     size_t members_end;            /* The learned members below this link may serve the request. */
     size_t first;                  /* Among equal links, the next one from here is chosen. */
     uint64_t asked;                /* has the bit of each node that the call has tried */
+    uint64_t homes;                /* has the bit of each node that direct_routing.h prefers */
     uint64_t after_id; /* Unless it is 0, another node must have answered a later request. */
     bool connects;     /* A link without a connection is as good as one with it. */
     bool spills;       /* The given nodes have refused, so learned members may serve. */
@@ -42,13 +44,14 @@ bool node_order_is_local (const cw_client_t *client, size_t node);
 /*  Whether the link leads to a token's spare port, which is closed while the secret stays. */
 bool node_order_is_unused_spare (const cw_client_t *client, size_t node);
 
-/*  Counts and logs that calls leave a node. */
-void node_order_report (cw_client_t *client, const struct link *link, const char *reason);
+/*  Counts and logs that calls leave a node, because of this job. */
+void node_order_report (cw_client_t *client, struct dispatch *job, const struct link *link,
+                        const char *reason);
 /*  Records a success, with the region that it names, if any. A given node becomes the current one,
  *  unless that is merely slow. So the client returns there by itself. */
 void node_order_served (cw_client_t *client, size_t node, bytes_t region);
-/*  Records the time of a small reply, and compares it with the given nodes of that region. */
-void node_order_timed (cw_client_t *client, size_t node, unsigned class, uint32_t took_ms,
+/*  Records the time of a small reply. Returns true if that makes the node slow in its region. */
+bool node_order_timed (cw_client_t *client, size_t node, unsigned class, uint32_t took_ms,
                        uint64_t now_ms);
 
 typedef enum {

@@ -20,9 +20,10 @@
 
 struct link;
 
-/*  Records that a link has served a request. After the first few, the client greets the node, which
- *  also starts bundles, and keeps its ring fresh. */
-void owners_learn (cw_client_t *client, size_t link, uint64_t now_ms);
+/*  Records that a link has served one of several requests. After the first few, the client greets
+ *  the node, which starts bundles. After a `bulk` request, it also keeps its ring fresh, and calls
+ *  owners_choose_usual. */
+void owners_learn (cw_client_t *client, size_t link, bool bulk, uint64_t now_ms);
 
 /*  Returns true if the request goes to its key's first owner, once that key has a rival. */
 bool owners_prefers_first (const cw_client_t *client, const request_t *request);
@@ -41,16 +42,16 @@ bool owners_has_rival (const cw_client_t *client, bytes_t key, uint64_t now_ms);
 size_t owners_choose (cw_client_t *client, const request_t *request, size_t given, size_t watched,
                       uint64_t now_ms);
 
-/*  Closes a link that was not given and has no tries, if it leads nowhere or to another cluster.
- *  The node is then avoided for a while. */
+/*  Closes a link that was not given and has no tries, if it is unused. An owner's is closed too if
+ *  it leads nowhere or to another cluster, and the node is then avoided for a while. */
 void owners_tend (cw_client_t *client, struct link *link, uint64_t now_ms);
 
 /*  A gateway chooses its *usual* given node, so that gateways with one list spread out. It takes
  *  a home of its own machine, or else any, at random. It chooses once, because requests that stay
  *  together fill their bundles. After a failure it returns once that node is ready, or a rolling
  *  restart would leave all gateways on one node. Without discovery, it takes the first.
- *  Call this after each reply to a bulk request. It greets the given nodes, and changes
- *  `client->current` when they have answered, or have had their time, and to return. */
+ *  It greets the given nodes, and changes `client->current` when they have answered, or have had
+ *  their time, and to return. */
 void owners_choose_usual (cw_client_t *client, uint64_t now_ms);
 /*  Moves a gateway from its current node, which is slow, to the next one of its region that has not
  *  failed. It moves once a second at most. Each move costs throughput, so when a backlog has met

@@ -63,7 +63,8 @@ struct channel {
     size_t capacity, begin, end;
     buffer_t out; /* unsent bytes, from `out_offset` on */
     size_t out_offset;
-    bool corked; /* the kernel has not been offered `out` yet */
+    channel_loan_t *loan; /* has `in` meanwhile; else NULL */
+    bool corked;          /* the kernel has not been offered `out` yet */
 };
 
 /* ---- addresses ---- */
@@ -140,13 +141,26 @@ channel_t *channel_new (const char *endpoint)
     return self;
 }
 
+/*  A lent socket is closed at the end of the loan, or its number could pass to another file while
+ *  the borrower is about to read it. */
+static void s_close_socket (channel_t *self)
+{
+    if (self->loan) {
+        shutdown (self->fd, SHUT_RDWR);
+        self->loan->channel = NULL;
+        self->loan = NULL;
+    } else
+        close (self->fd);
+    self->fd = -1;
+}
+
 void channel_destroy (channel_t **self_p)
 {
     channel_t *self = *self_p;
     if (!self)
         return;
     if (self->fd >= 0)
-        close (self->fd);
+        s_close_socket (self);
     buffer_clear (&self->out);
     free (self->host);
     free (self->in);
@@ -159,8 +173,7 @@ void channel_close (channel_t *self, const char *why)
     self->status.failure = why;
     if (self->fd < 0)
         return;
-    close (self->fd);
-    self->fd = -1;
+    s_close_socket (self);
     self->connecting = false;
     self->begin = self->end = self->out_offset = 0;
     buffer_trim (&self->out);
@@ -179,6 +192,11 @@ void channel_reset_backoff (channel_t *self)
 uint64_t channel_connection_id (const channel_t *self)
 {
     return self->fd >= 0 && !self->connecting ? self->connection_id : 0;
+}
+
+uint64_t channel_socket_id (const channel_t *self)
+{
+    return self->fd >= 0 ? self->connection_id : 0;
 }
 
 channel_status_t channel_status (const channel_t *self)
@@ -345,7 +363,8 @@ bool channel_open (channel_t *self)
 struct pollfd channel_pollfd (const channel_t *self)
 {
     bool writes = self->connecting || (self->out_offset < self->out.size && !self->corked);
-    return (struct pollfd){.fd = self->fd, .events = (short) (POLLIN | (writes ? POLLOUT : 0))};
+    int events = (self->loan ? 0 : POLLIN) | (writes ? POLLOUT : 0);
+    return (struct pollfd){.fd = self->fd, .events = (short) events};
 }
 
 /* ---- bytes ---- */
@@ -419,40 +438,24 @@ static void s_make_room (channel_t *self, size_t wanted)
         self->in = memory_resize (self->in, self->capacity = wanted, 1);
 }
 
-/*  Reads once. A signal ends a wait early. */
-static void s_receive (channel_t *self, size_t wanted, int flags)
+/*  Takes the result of a recv, with its errno. */
+static void s_take_received (channel_t *self, ssize_t got, int error)
 {
-    s_make_room (self, wanted);
-    ssize_t got = recv (self->fd, self->in + self->end, self->capacity - self->end, flags);
     if (got > 0)
         self->end += (size_t) got;
-    else if (got == 0 || (errno != EAGAIN && errno != EINTR))
-        channel_close (self, got == 0 ? "the node closed the connection" : s_explain (errno));
+    else if (got == 0 || (error != EAGAIN && error != EINTR))
+        channel_close (self, got == 0 ? "the node closed the connection" : s_explain (error));
 }
 
 bytes_t channel_peek (channel_t *self, size_t wanted)
 {
-    if (self->fd >= 0 && !self->connecting && self->end - self->begin < wanted)
-        s_receive (self, wanted, MSG_DONTWAIT);
-    return s_rest (bytes_view (self->in, self->end), self->begin);
-}
-
-void channel_wait (channel_t *self, uint64_t max_ms)
-{
-    bool idle =
-        channel_connection_id (self) != 0 && self->out.size == 0 && self->begin == self->end;
-    if (idle && self->blocks && max_ms >= 2 * (uint64_t) RECEIVE_MS) {
-        s_receive (self, 1, 0);
-        return;
+    if (self->fd >= 0 && !self->connecting && !self->loan && self->end - self->begin < wanted) {
+        s_make_room (self, wanted);
+        ssize_t got =
+            recv (self->fd, self->in + self->end, self->capacity - self->end, MSG_DONTWAIT);
+        s_take_received (self, got, errno);
     }
-    uint64_t now_ms = clock_now_ms ();
-    uint64_t until_ms = self->fd < 0       ? self->next_attempt_ms
-                        : self->connecting ? self->until_ms
-                                           : now_ms + max_ms;
-    uint64_t wait_ms = until_ms > now_ms ? until_ms - now_ms : 0;
-    struct pollfd item = channel_pollfd (self);
-    poll (&item, 1, (int) (wait_ms < max_ms ? wait_ms : max_ms));
-    channel_flush (self);
+    return s_rest (bytes_view (self->in, self->end), self->begin);
 }
 
 void channel_take (channel_t *self, size_t size)
@@ -471,4 +474,51 @@ size_t channel_unsent (const channel_t *self)
 size_t channel_unread (const channel_t *self)
 {
     return self->end - self->begin;
+}
+
+/* ---- loans ---- */
+
+bool channel_may_lend (const channel_t *self, uint64_t max_ms)
+{
+    bool idle =
+        channel_connection_id (self) != 0 && self->out.size == 0 && self->begin == self->end;
+    return idle && self->blocks && !self->loan && max_ms >= 2 * (uint64_t) RECEIVE_MS;
+}
+
+void channel_lend (channel_t *self, channel_loan_t *loan)
+{
+    s_make_room (self, 1);
+    *loan = (channel_loan_t){self, self->fd, self->in, .capacity = self->capacity};
+    self->loan = loan;
+    self->in = NULL;
+    self->capacity = 0;
+}
+
+void channel_loan_wait (channel_loan_t *loan)
+{
+    loan->got = recv (loan->fd, loan->room, loan->capacity, 0);
+    loan->error = errno;
+}
+
+void channel_loan_end (channel_loan_t *loan)
+{
+    channel_t *self = loan->channel;
+    if (self) {
+        self->loan = NULL;
+        self->in = loan->room;
+        self->capacity = loan->capacity;
+        s_take_received (self, loan->got, loan->error);
+    } else {
+        close (loan->fd);
+        free (loan->room);
+    }
+    loan->room = NULL;
+}
+
+void channel_loan_drop (channel_loan_t *loan)
+{
+    loan->got = -1;
+    loan->error = EINTR;
+    if (loan->room)
+        channel_loan_end (loan);
 }

@@ -1,8 +1,7 @@
 /*  channel.h - a TCP connection to one endpoint, which reconnects when it breaks.
  *
- *  A channel runs in the caller's thread. Only channel_wait blocks; the other
- *  calls advance connecting, writing and reading. Bytes that the kernel does not accept are queued
- *  for later calls.
+ *  A channel runs in the caller's thread. Only channel_loan_wait blocks; the other calls advance
+ *  connecting, writing and reading. Bytes that the kernel does not accept are queued.
  *
  *  All channels of a process share one resolver, so a host name keeps its last good addresses. A
  *  new channel waits briefly for a fresh lookup.
@@ -11,6 +10,7 @@
 #define CARTWHEEL_CHANNEL_H
 
 #include <poll.h>
+#include <sys/types.h>
 
 #include "messages/bytes.h"
 
@@ -37,6 +37,8 @@ bool channel_is_confirmed (channel_t *self);
 bool channel_open (channel_t *self);
 /*  Returns a number that differs for each connection of the process; 0 while there is none. */
 uint64_t channel_connection_id (const channel_t *self);
+/*  Works like channel_connection_id, but has the number already while the socket connects. */
+uint64_t channel_socket_id (const channel_t *self);
 /*  Closes the connection. `why` must outlive the channel; channel_status returns it. The pause
  *  before reconnecting grows until channel_reset_backoff reports a working connection. */
 void channel_close (channel_t *self, const char *why);
@@ -47,9 +49,28 @@ channel_status_t channel_status (const channel_t *self);
 struct pollfd channel_pollfd (const channel_t *self);
 /*  Sends as many queued bytes as the kernel accepts. */
 void channel_flush (channel_t *self);
-/*  Waits at most `max_ms` for bytes, a connection, or the next attempt to connect. It may read
- *  the bytes too, which saves a system call. */
-void channel_wait (channel_t *self, uint64_t max_ms);
+
+/*  A wait in recv saves the system call of a poll. So that the waiting thread need hold no lock,
+ *  the channel *lends* it the reading side of its socket, and reads nothing meanwhile. The channel
+ *  can still write, close, or be destroyed. */
+typedef struct {
+    channel_t *channel; /* NULL: it has closed the connection */
+    int fd;
+    uint8_t *room; /* NULL: there is no loan */
+    size_t capacity;
+    ssize_t got; /* as from recv, with `error` */
+    int error;
+} channel_loan_t;
+
+/*  Whether a loan can be the wait of a caller that has `max_ms` for it. */
+bool channel_may_lend (const channel_t *self, uint64_t max_ms);
+void channel_lend (channel_t *self, channel_loan_t *loan);
+/*  Waits some ms for bytes. It is the only step that may run beside other calls of the channel. */
+void channel_loan_wait (channel_loan_t *loan);
+/*  Ends the loan, and gives the channel what has arrived. */
+void channel_loan_end (channel_loan_t *loan);
+/*  Ends a loan whose thread is gone, in the child of a fork. It leaves the connection alone. */
+void channel_loan_drop (channel_loan_t *loan);
 
 /*  Sends `head`, then `body`. Returns -1 if the connection is absent or breaks. */
 int channel_write (channel_t *self, bytes_t head, bytes_t body);

@@ -68,6 +68,12 @@ void link_close (link_t *self)
     s_disconnect (self);
 }
 
+void link_close_if_unused (link_t *self)
+{
+    if (self->zmtp && !self->member.listed && !self->in_ring && self->watch.pinned_until_ms == 0)
+        link_close (self);
+}
+
 void link_clear (link_t *self)
 {
     link_close (self);
@@ -215,6 +221,12 @@ int link_receive (link_t *self, bytes_t *reply)
     *reply = bundle_next (self->replies, &offset);
     connection->unread_bytes = self->replies.size - MIN (offset, self->replies.size);
     return reply->size > 0 ? 1 : -1;
+}
+
+bool link_has_unread (const link_t *self)
+{
+    return self->zmtp && (link_connection (self)->unread_bytes > 0 ||
+                          channel_unread (zmtp_channel (self->zmtp)) > 0);
 }
 
 /*  The node read its clock after the request was sent. The offset is therefore never too small, and

@@ -6,8 +6,11 @@
 
 void node_health_share (node_health_t *self, health_table_t *table, uint64_t digest)
 {
+    bool was_silent = !self->shared && self->unresponsive;
     self->shared = table ? &table->digests[digest % HEALTH_TABLE_COUNT] : NULL;
     self->digest = digest;
+    if (self->shared && was_silent)
+        atomic_store (self->shared, digest);
 }
 
 static bool s_is_silent (const node_health_t *self)

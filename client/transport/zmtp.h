@@ -47,7 +47,7 @@ zmtp_t *zmtp_new (const char *endpoint, const cw_certificate_t *own, const uint8
 /*  Works like zmtp_new, but makes a SUB. Frames are twice LIMIT_EVENT_BYTES at most. */
 zmtp_t *zmtp_new_sub (const char *endpoint, const cw_certificate_t *own, const uint8_t *node);
 void zmtp_destroy (zmtp_t **self_p);
-/*  Borrows the connection, to wait, cork or ask. After channel_wait, call zmtp_receive next. */
+/*  Borrows the connection, to lend, cork or ask. After a loan, call zmtp_receive next. */
 channel_t *zmtp_channel (const zmtp_t *self);
 
 /*  Advances connecting. Returns whether messages can be sent. */

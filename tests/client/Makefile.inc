@@ -21,6 +21,7 @@ unit_tests += %D%/unit
 	%D%/test_prior_read.c \
 	%D%/test_process.c \
 	%D%/test_refusal_reason.c \
+	%D%/test_reply_sizes.c \
 	%D%/test_retry.c \
 	%D%/test_routing_table.c \
 	%D%/test_short.c \

@@ -302,7 +302,8 @@ Test (client, a_new_connection_knows_no_clock_of_the_one_before)
         cr_assert_eq (link_open (&link), 0);
         for (uint64_t until_ms = clock_now_ms () + PATIENCE_MS; !link_connected (&link);) {
             cr_assert_lt (clock_now_ms (), until_ms);
-            channel_wait (zmtp_channel (link.zmtp), 100);
+            struct pollfd item = link_pollfd (&link);
+            poll (&item, 1, 100);
         }
         cr_expect_eq (link_clock (&link, 1000), 0);
         link_set_clock (&link, 5000, 900, clock_now_ms ());

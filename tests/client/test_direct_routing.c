@@ -1,4 +1,5 @@
-/*  test_direct_routing.c - libcartwheel routes to a key's homes, while they die, move or report wrong rings.
+/*  test_direct_routing.c - libcartwheel routes to a key's homes, while they die, move or report
+ *  wrong rings.
  */
 #include <criterion/criterion.h>
 #include <stdio.h>
@@ -201,6 +202,11 @@ static void s_give_times (const fixture_t *self, size_t slow, uint64_t slow_us, 
     }
 }
 
+static size_t s_first (cw_client_t *client, bool write, uint64_t now_ms)
+{
+    return direct_routing_first (client, bytes_text ("key"), write, 0, &(uint64_t){0}, now_ms);
+}
+
 Test (direct_routing, a_slow_home_comes_after_a_quick_one_for_a_while)
 {
     fixture_t self;
@@ -212,33 +218,30 @@ Test (direct_routing, a_slow_home_comes_after_a_quick_one_for_a_while)
     cw_client_t *client = self.client;
     cr_assert_eq (client->count, 1 + HOMES);
     uint64_t began_ms = clock_now_ms ();
-    bytes_t key = bytes_text ("key");
     while (!greeting_is_answered (&client->links[1]) || !greeting_is_answered (&client->links[2])) {
         cr_assert_lt (clock_now_ms (), began_ms + PATIENCE_MS);
-        direct_routing_first (client, key, false, 0, clock_now_ms ());
+        cr_assert_eq (s_get (client), CW_OK);
+        quiet_clock_pause (20);
     }
     uint64_t now_ms = clock_now_ms ();
     s_give_times (&self, 0, 0, 0);
-    size_t first = direct_routing_first (client, key, false, 0, now_ms);
+    size_t first = s_first (client, false, now_ms);
     cr_assert (first == 1 || first == 2);
     s_give_times (&self, first, 40000, 500);
-    cr_expect_eq (direct_routing_first (client, key, false, 0, now_ms), 3 - first);
-    cr_expect_eq (direct_routing_first (client, key, true, 0, now_ms), first,
-                  "writes were not slow");
-    cr_expect_eq (direct_routing_first (client, key, false, 0, now_ms + 10000), first,
-                  "it may be well now");
+    cr_expect_eq (s_first (client, false, now_ms), 3 - first);
+    cr_expect_eq (s_first (client, true, now_ms), first, "writes were not slow");
+    cr_expect_eq (s_first (client, false, now_ms + 10000), first, "it may be well now");
     s_give_times (&self, first, 2500, 500);
-    cr_expect_eq (direct_routing_first (client, key, false, 0, now_ms), first,
-                  "2 ms are no slow node");
+    cr_expect_eq (s_first (client, false, now_ms), first, "2 ms are no slow node");
     s_give_times (&self, first, 40000, 30000);
-    cr_expect_eq (direct_routing_first (client, key, false, 0, now_ms), first, "both are as slow");
+    cr_expect_eq (s_first (client, false, now_ms), first, "both are as slow");
     /* One late answer is chance, three are not. */
     s_give_times (&self, first, 500, 500);
     direct_routing_served (client, first, false, 1000000);
-    cr_expect_eq (direct_routing_first (client, key, false, 0, now_ms), first);
+    cr_expect_eq (s_first (client, false, now_ms), first);
     for (int i = 0; i < 9; i++)
         direct_routing_served (client, first, false, 1000000);
-    cr_expect_eq (direct_routing_first (client, key, false, 0, now_ms), 3 - first);
+    cr_expect_eq (s_first (client, false, now_ms), 3 - first);
     s_end (&self);
     buffer_clear (&shown.owners);
 }

@@ -113,7 +113,7 @@ static void s_serve_until_chosen (void)
         }
         for (size_t i = NODES; connected && i-- > 0;)
             direct_routing_ask (s_client, i, NOW_MS);
-        direct_routing_take (s_client, NODES);
+        direct_routing_take (s_client);
         owners_choose_usual (s_client, NOW_MS);
         poll (NULL, 0, 1);
     }

@@ -60,6 +60,13 @@ static void s_say (rig_t *self, const char *data, size_t size)
     cr_assert_eq (send (self->peer, data, size, MSG_NOSIGNAL), (ssize_t) size);
 }
 
+static void s_wait (zmtp_t *zmtp, int max_ms)
+{
+    struct pollfd item = zmtp_pollfd (zmtp);
+    poll (&item, 1, max_ms);
+    channel_flush (zmtp_channel (zmtp));
+}
+
 static bool s_until_ready (rig_t *self)
 {
     for (uint64_t until_ms = clock_now_ms () + PATIENCE_MS; clock_now_ms () < until_ms;) {
@@ -67,7 +74,7 @@ static bool s_until_ready (rig_t *self)
             return true;
         if (zmtp_pollfd (self->zmtp).fd < 0 || zmtp_status (self->zmtp).stage == ZMTP_REFUSED)
             return false;
-        channel_wait (zmtp_channel (self->zmtp), 100);
+        s_wait (self->zmtp, 100);
     }
     return false;
 }
@@ -89,7 +96,7 @@ static int s_next (rig_t *self, bytes_t *body)
         if (got == 0 && zmtp_connection_id (self->zmtp) == 0)
             return 0;
         if (got == 0)
-            channel_wait (zmtp_channel (self->zmtp), 100);
+            s_wait (self->zmtp, 100);
     }
     return got;
 }
@@ -155,7 +162,7 @@ Test (zmtp, a_large_message_goes_both_ways)
         if (some > 0)
             read += (size_t) some;
         else
-            channel_wait (zmtp_channel (self.zmtp), 10);
+            s_wait (self.zmtp, 10);
     }
     cr_expect_eq (memcmp (got + wanted - sizeof value, value, sizeof value), 0);
     s_close (&self);
@@ -229,12 +236,12 @@ Test (zmtp, a_connection_that_broke_is_made_anew_and_has_another_number)
     cr_expect_neq (first, 0);
     shutdown (self.peer, SHUT_RDWR);
     while (zmtp_connection_id (self.zmtp) != 0) {
-        channel_wait (zmtp_channel (self.zmtp), 100);
+        s_wait (self.zmtp, 100);
         zmtp_process (self.zmtp);
     }
     cr_expect_eq (zmtp_send (self.zmtp, bytes_text ("x")), -1);
     do
-        channel_wait (zmtp_channel (self.zmtp), 10);
+        s_wait (self.zmtp, 10);
     while (!zmtp_ready (self.zmtp) && zmtp_pollfd (self.zmtp).fd < 0);
     close (self.peer);
     self.peer = accept (self.listener, NULL, NULL);
@@ -257,7 +264,7 @@ Test (zmtp, a_host_refuses_if_nothing_listens_at_any_of_its_addresses, .timeout 
     zmtp_t *zmtp = zmtp_new (endpoint, NULL, NULL);
     while (!zmtp_status (zmtp).is_refused) {
         cr_assert_not (zmtp_ready (zmtp));
-        channel_wait (zmtp_channel (zmtp), 10);
+        s_wait (zmtp, 10);
     }
     zmtp_destroy (&zmtp);
     close (holder);

@@ -5,12 +5,19 @@
 
 #include "messages/memory.h"
 
+static void s_prepare (void *call, dispatch_t *job, data_request_t *prepared)
+{
+    (void) job;
+    prepared->call = *(const call_t *) call;
+}
+
 static bool s_attach (contact_t *self, cw_client_t *client)
 {
     self->client = client;
     if (!client)
         return false;
-    self->dispatcher = dispatcher_new (client, &(dispatcher_options_t){.argument = &self->call});
+    self->dispatcher =
+        dispatcher_new (client, &(dispatcher_options_t){s_prepare, .argument = &self->call});
     self->items = memory_new (dispatcher_max_items (self->dispatcher), sizeof *self->items);
     return true;
 }

@@ -646,7 +646,7 @@ Test (failed_tries, only_a_service_watches_a_job_for_one_node)
         s_job.state = DISPATCH_FLYING;
         TAILQ_INSERT_TAIL (&s_queue.flying, &s_job, queue);
         model.now_ms += TRY_SILENT_MS / 2;
-        try_queue_watch (&s_queue, s_client->links, 1, s_client, model.now_ms, &(uint64_t){0});
+        try_queue_watch (&s_queue, 1, s_client, model.now_ms, &(uint64_t){0});
         cr_expect_eq (s_client->links[0].queries[QUERY_PING].pending, service);
         s_freeze (0);
         s_client->links[1].watch.answered_id = s_client->id + 1;

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "client/dispatch/dispatcher.h"
 #include "client/key_pager.h"
+#include "client/loop/loop.h"
 #include "core/key/view.h"
 #include "core/sealed_key.h"
 #include "messages/memory.h"
@@ -22,7 +22,9 @@
 typedef struct {
     const prefix_sample_options_t *options;
     cw_page_t page;
-    dispatch_t jobs[MAX_PAGE_COUNT]; /* one for each key of the page */
+    loop_job_t jobs[MAX_PAGE_COUNT]; /* one for each key of the page */
+    cw_status_t status;              /* of the page's last read that has failed */
+    char why[CALL_MESSAGE_CHARS];
     key_table_t groups;
     key_group_t rest;
     uint64_t sampled;
@@ -77,48 +79,44 @@ static void s_count (sample_t *self, cw_bytes_t key, const get_reply_t *reply)
 
 /* ---- pages ---- */
 
+static cw_bytes_t s_key (const sample_t *self, const dispatch_t *job)
+{
+    return self->page.keys[(const loop_job_t *) job - self->jobs];
+}
+
 static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared)
 {
     const sample_t *self = argument;
-    data_request_init (
-        prepared,
-        &(cw_call_t){.op = CW_GET, .key = self->page.keys[job - self->jobs], .options.r = 1});
+    data_request_init (prepared,
+                       &(cw_call_t){.op = CW_GET, .key = s_key (self, job), .options.r = 1});
     GIVE (request, &prepared->call.request, whole, true);
     prepared->call.check = NULL; /* The reply has no values. */
 }
 
+static void s_take (void *argument, dispatch_t *job, const dispatch_outcome_t *outcome)
+{
+    sample_t *self = argument;
+    if (outcome->decoded) {
+        s_count (self, s_key (self, job), &outcome->decoded->reply.got);
+        data_conclude (outcome->decoded, NULL, NULL);
+    } else {
+        self->status = outcome->status;
+        snprintf (self->why, sizeof self->why, "%s", outcome->message);
+    }
+}
+
 static cw_status_t s_read_page (sample_t *self, cw_client_t *client)
 {
-    dispatcher_t *dispatcher = dispatcher_new (
-        client, &(dispatcher_options_t){
-                    .prepare = s_prepare, .argument = self, .batch = true, .bulk = true});
-    char why[CALL_MESSAGE_CHARS];
-    cw_status_t status = CW_OK;
-    dispatcher_cork (dispatcher, true);
+    loop_task_t task = {s_prepare, s_take, self, .batch = true};
+    self->status = CW_OK;
     for (size_t i = 0; i < MIN (self->page.count, MAX_PAGE_COUNT); i++) {
         int database = (int) s_read_name (self->page.keys[i], &(bytes_t){0});
-        self->jobs[i] = (dispatch_t){0};
+        self->jobs[i] = (loop_job_t){0};
         if (self->options->database < 0 || database == self->options->database)
-            dispatcher_start (dispatcher, &self->jobs[i]);
+            loop_add (&task, &self->jobs[i]);
     }
-    while (dispatcher_pending (dispatcher) > 0) {
-        dispatch_outcome_t outcome;
-        const dispatch_t *job = dispatcher_next (dispatcher, &outcome);
-        if (!job) {
-            dispatcher_cork (dispatcher, false);
-            dispatcher_wait (dispatcher, UINT64_MAX);
-            dispatcher_cork (dispatcher, true);
-        } else if (outcome.decoded) {
-            s_count (self, self->page.keys[job - self->jobs], &outcome.decoded->reply.got);
-            data_conclude (outcome.decoded, NULL, NULL);
-        } else {
-            status = outcome.status;
-            snprintf (why, sizeof why, "%s", outcome.message);
-        }
-    }
-    dispatcher_cork (dispatcher, false);
-    dispatcher_destroy (&dispatcher);
-    return status == CW_OK ? CW_OK : call_fail (client, status, "%s", why);
+    loop_run (client, &task);
+    return self->status == CW_OK ? CW_OK : call_fail (client, self->status, "%s", self->why);
 }
 
 static cw_status_t s_walk (sample_t *self, cw_client_t *client)

@@ -3,7 +3,8 @@
 
 #include <string.h>
 
-#include "client/dispatch/dispatcher.h"
+#include "client/blocking.h"
+#include "client/data.h"
 #include "core/hash.h"
 #include "core/key/changes.h"
 #include "core/key/counter_share.h"
@@ -59,7 +60,7 @@ static int s_read_state (seen_t *self, cw_client_t *client, const cw_call_t *wri
     data_request_init (&prepared, get);
     GIVE (request, &prepared.call.request, whole, true);
     prepared.call.check = NULL; /* the reply has no values */
-    get->status = dispatcher_call (client, &prepared.call);
+    get->status = blocking_call (client, &prepared.call);
     if (get->status == CW_OK || get->status == CW_NOT_FOUND)
         data_conclude (&prepared, &get->result, NULL);
     return s_take_state (self, get);
@@ -184,7 +185,7 @@ bytes_t seen_shorten (cw_client_t *client, const cw_call_t *write, cw_bytes_t fi
     data_request_add_options (&get, &(cw_call_options_t){.field = field});
     GIVE (request, &get.call.request, floor, written);
     GIVE (request, &get.call.request, shorten, LIMIT_HTTP_TAG_BYTES);
-    cw_status_t status = dispatcher_call (client, &get.call);
+    cw_status_t status = blocking_call (client, &get.call);
     if (status == CW_OK || status == CW_NOT_FOUND) {
         sealed = bytes_copy (get.reply.got.context.data, get.reply.got.context.size);
         data_conclude (&get, NULL, NULL);

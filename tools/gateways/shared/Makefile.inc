@@ -10,6 +10,5 @@ libtools_a_SOURCES += \
 	%D%/login_table.c %D%/login_table.h \
 	%D%/multiplexer.c %D%/multiplexer.h \
 	%D%/queue_entry.h \
-	%D%/reply_sizes.c %D%/reply_sizes.h \
 	%D%/tls_pair.c %D%/tls_pair.h \
 	%D%/workers.c %D%/workers.h

@@ -17,7 +17,7 @@
 
 #include "client/dispatch/dispatch.h"
 #include "client/dispatch/window.h"
-#include "reply_sizes.h"
+#include "client/loop/reply_sizes.h"
 
 #define FAIR_QUEUE_FIRST_PLACES 64.0 /* of a window for reads */
 

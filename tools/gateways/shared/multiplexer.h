@@ -1,9 +1,7 @@
 /*  multiplexer.h - the calls of a gateway's many clients, on client/dispatch/dispatcher.h.
  *
- *  A connection delivers in order, so small, medium and large requests each have a dispatcher and
- *  connections of their own. Medium ones begin at 4 KB, as the large ones of fair_queue.h do. Reads
- *  are large from 16 KB on, and puts from 900 KB on. Each login has up to three more dispatchers,
- *  until a few seconds after its last client has gone.
+ *  Small, medium and large requests each have a set of connections (connection_sets.h). Each login
+ *  has up to three more, until a few seconds after its last client has gone.
  *
  *  An order with PACE_SHEDS waits in a fair_queue.h, and ends as `overloaded` if that takes long.
  *  It then has PACE_BEGUN, so a further start counts there, and does not wait.
@@ -11,7 +9,7 @@
 #ifndef CARTWHEEL_MULTIPLEXER_H
 #define CARTWHEEL_MULTIPLEXER_H
 
-#include "client/dispatch/dispatcher.h"
+#include "client/loop/connection_sets.h"
 #include "fair_queue.h"
 #include "workers.h"
 
@@ -70,14 +68,12 @@ void multiplexer_move (multiplexer_t *self, const login_t *login);
  *  is false if all nodes refuse connections, because no wait helps then. */
 bool multiplexer_is_silent (const multiplexer_t *self);
 
-#define MULTIPLEXER_SIZES_COUNT 3u
 #define MULTIPLEXER_LOGIN_OWNERS_COUNT 16u /* max owners for a login, beside the given nodes */
 
 /*  As in dispatcher.h. There are MULTIPLEXER_POLL_COUNT items at most. */
-#define MULTIPLEXER_POLL_COUNT         \
-    (MULTIPLEXER_SIZES_COUNT *         \
-     (256u + DISPATCHER_OWNERS_COUNT + \
-      LOGINS_COUNT * (2 * LOGIN_NODES_COUNT + MULTIPLEXER_LOGIN_OWNERS_COUNT)))
+#define MULTIPLEXER_POLL_COUNT                      \
+    (SETS_COUNT * (256u + DISPATCHER_OWNERS_COUNT + \
+                   LOGINS_COUNT * (2 * LOGIN_NODES_COUNT + MULTIPLEXER_LOGIN_OWNERS_COUNT)))
 size_t multiplexer_poll (multiplexer_t *self, struct pollfd *items);
 /*  A number for an item's connection. While it stays the same and is not 0, so does the socket. */
 uint64_t multiplexer_connection (const multiplexer_t *self, size_t item);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
+#include "client/blocking.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
 
@@ -59,7 +60,7 @@ static void s_run (task_t *task, cw_client_t *client)
         .timeout_ms = (int) (until_ms - now_ms), .schema = &inspect_reply_schema, .reply = &reply};
     GIVE (request, &call.request, op, bytes_text ("inspect"));
     GIVE (request, &call.request, key, bytes_lend (exchange->key));
-    cw_status_t status = now_ms < until_ms ? dispatcher_call (client, &call) : CW_TIMEOUT;
+    cw_status_t status = now_ms < until_ms ? blocking_call (client, &call) : CW_TIMEOUT;
     if (status == CW_OK) {
         json_t *replicas = json_array ();
         for (size_t i = 0; i < reply.replicas.count; i++)

@@ -635,7 +635,7 @@ static void s_follow_directory (poller_t *self)
         self->page = page;
         memcpy (self->cluster_id, own.id, sizeof own.id);
     }
-    failover_tend_idle (self->client, self->doubts);
+    failover_tend_idle (self->client, SIZE_MAX, self->doubts);
     self->doubts = false;
 }
 

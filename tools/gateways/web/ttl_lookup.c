@@ -3,7 +3,8 @@
 
 #include <stdlib.h>
 
-#include "client/dispatch/dispatcher.h"
+#include "client/blocking.h"
+#include "client/data.h"
 #include "core/key/key_expiry.h"
 #include "core/key/view.h"
 #include "tools/common/print.h"
@@ -48,7 +49,7 @@ static void s_run (task_t *task, cw_client_t *client,
     data_request_init (&prepared, call);
     GIVE (request, &prepared.call.request, whole, true);
     prepared.call.check = NULL; /* the reply has no values */
-    call->status = dispatcher_call (client, &prepared.call);
+    call->status = blocking_call (client, &prepared.call);
     if (call->status == CW_OK || call->status == CW_NOT_FOUND) {
         object_t object;
         if (object_decode (prepared.reply.got.object, &object))

@@ -5,7 +5,6 @@ unit_tests += %D%/unit
 	%D%/test_auth.c \
 	%D%/test_fair_queue.c \
 	%D%/test_listener.c \
-	%D%/test_multiplexer.c \
-	%D%/test_reply_sizes.c
+	%D%/test_multiplexer.c
 %C%_unit_LDADD = $(tools_test_libraries)
 %C%_unit_LDFLAGS = -Wl,--wrap=dispatcher_start

@@ -1,6 +1,6 @@
-/*  test_reply_sizes.c - what a gateway expects of a read. */
+/*  test_reply_sizes.c - what a client expects of a read. */
 #include "tests/tools/cases.h"
-#include "tools/gateways/shared/reply_sizes.h"
+#include "client/loop/reply_sizes.h"
 
 #define ID(key) reply_sizes_id (0, bytes_text (key))
 #define PAGE_BYTES 100000u

@@ -1,0 +1,219 @@
+/*  engine.c - see engine.h. */
+#include "engine.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <sys/eventfd.h>
+#include <sys/param.h>
+#include <xxhash.h>
+
+#include "client/client.h"
+#include "messages/memory.h"
+
+#define DESTROYED "the client was destroyed before the call had ended"
+
+/* ---- the sizes of jobs ---- */
+
+/*  A write that reads first is taken for a get of its key. */
+static read_id_t s_read_id (const request_t *request, bool replaces)
+{
+    bytes_t op = replaces ? bytes_text ("get") : request->op;
+    uint64_t kind = XXH3_64bits_withSeed (op.data, op.size, request->fields);
+    kind = XXH3_64bits_withSeed (request->field.data, request->field.size, kind);
+    return reply_sizes_id (kind, request->key);
+}
+
+void loop_add (loop_task_t *task, loop_job_t *job)
+{
+    data_request_t prepared;
+    task->prepare (task->argument, &job->job, &prepared);
+    const request_t *request = &prepared.call.request;
+    job->task = task;
+    if (job->job.replace || !prepared.call.write)
+        job->read = s_read_id (request, job->job.replace != NULL);
+    task->sent_bytes = MAX (task->sent_bytes, data_value_bytes (request));
+    if (task->open++ == 0)
+        TAILQ_INIT (&task->jobs);
+    TAILQ_INSERT_TAIL (&task->jobs, &job->job, queue);
+}
+
+/*  A task has one window, so all its jobs take the set of the largest. */
+static set_size_t s_size (const engine_t *self, const loop_task_t *task)
+{
+    uint64_t read_bytes = task->answer_bytes;
+    for (dispatch_t *job = TAILQ_FIRST (&task->jobs); self->sizes && job;
+         job = TAILQ_NEXT (job, queue)) {
+        uint64_t guess = reply_sizes_guess (self->sizes, ((loop_job_t *) job)->read);
+        read_bytes = MAX (read_bytes, guess);
+    }
+    return connection_sets_size (task->sent_bytes, read_bytes, MAX (task->sent_bytes, read_bytes));
+}
+
+static void s_note_size (engine_t *self, const loop_job_t *job, const dispatch_outcome_t *outcome)
+{
+    size_t bytes = job->job.replace ? job->job.replace->read_bytes : outcome->reply.size;
+    if (job->read.key == 0 || (outcome->status != CW_OK && outcome->status != CW_NOT_FOUND))
+        return;
+    if (!self->sizes && bytes >= REPLY_SIZES_LARGE_BYTES)
+        self->sizes = memory_new (1, sizeof *self->sizes);
+    if (self->sizes)
+        reply_sizes_note (self->sizes, job->read, bytes);
+}
+
+/* ---- jobs ---- */
+
+static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared)
+{
+    (void) argument;
+    const loop_task_t *task = ((loop_job_t *) job)->task;
+    task->prepare (task->argument, job, prepared);
+}
+
+static void s_take (void *argument, dispatch_t *job, const dispatch_outcome_t *outcome)
+{
+    engine_t *self = argument;
+    loop_task_t *task = ((loop_job_t *) job)->task;
+    dispatch_outcome_t told = *outcome;
+    if (self->is_aborting && (told.status == CW_NO_NODE || told.status == CW_TIMEOUT))
+        told.message = DESTROYED;
+    s_note_size (self, (loop_job_t *) job, outcome);
+    task->take (task->argument, job, &told);
+    if (--task->open > 0)
+        return;
+    free (task->group);
+    TAILQ_INSERT_TAIL (&self->ended, task, stage);
+}
+
+/*  Blocking calls need no window, because each has a thread that waits for it. */
+static dispatch_group_t *s_group (engine_t *self, loop_task_t *task, set_size_t size)
+{
+    if (task->batch)
+        return task->group = dispatcher_new_group (
+                   &(dispatcher_options_t){s_prepare, .persists = task->persists, .batch = true,
+                                           .bulk = true, .answer_bytes = task->answer_bytes});
+    if (task->finish && !self->started[size])
+        self->started[size] = dispatcher_new_group (&self->sets.options);
+    return task->finish ? self->started[size] : NULL;
+}
+
+static void s_start (engine_t *self, loop_task_t *task, bool corks)
+{
+    set_size_t size = s_size (self, task);
+    bool is_new = !self->sets.sets[size].dispatcher;
+    dispatcher_t *dispatcher = connection_sets_open (&self->sets, size);
+    dispatch_group_t *group = s_group (self, task, size);
+    uint64_t waited_ms = clock_now_ms () - task->came_ms;
+    if (is_new && corks)
+        dispatcher_cork (dispatcher, true);
+    for (dispatch_t *job; (job = TAILQ_FIRST (&task->jobs));) {
+        TAILQ_REMOVE (&task->jobs, job, queue);
+        job->group = group;
+        job->pace = task->finish ? PACE_BEGUN : PACE_NONE;
+        if (!job->replace || !job->replace->shares_time)
+            job->waited_ms = (uint32_t) MIN (waited_ms, job->timeout_ms);
+        dispatcher_start (dispatcher, job);
+    }
+}
+
+void engine_work (engine_t *self, bool has_polled, loop_tasks_t *tasks)
+{
+    const loop_task_t *first = TAILQ_FIRST (tasks);
+    size_t count = connection_sets_pending (&self->sets) + (first ? first->open : 0);
+    bool corks = count > 1 || (first && TAILQ_NEXT (first, stage));
+    if (corks)
+        connection_sets_cork (&self->sets, SETS_COUNT, true);
+    connection_sets_work (&self->sets, has_polled ? self->items : NULL, s_take, self);
+    for (loop_task_t *task; (task = TAILQ_FIRST (tasks));) {
+        TAILQ_REMOVE (tasks, task, stage);
+        s_start (self, task, corks);
+    }
+    if (corks)
+        connection_sets_cork (&self->sets, SETS_COUNT, false);
+}
+
+void engine_abort (engine_t *self, loop_tasks_t *tasks)
+{
+    self->is_aborting = true;
+    for (size_t i = 0; i < SETS_COUNT; i++)
+        if (self->sets.sets[i].dispatcher)
+            dispatcher_abort (self->sets.sets[i].dispatcher);
+    while (connection_sets_pending (&self->sets) > 0)
+        connection_sets_work (&self->sets, NULL, s_take, self);
+    for (size_t i = 0; i < SETS_COUNT; i++)
+        dispatcher_destroy (&self->sets.sets[i].dispatcher);
+    for (loop_task_t *task; (task = TAILQ_FIRST (tasks));) {
+        TAILQ_REMOVE (tasks, task, stage);
+        for (dispatch_t *job; (job = TAILQ_FIRST (&task->jobs));) {
+            TAILQ_REMOVE (&task->jobs, job, queue);
+            s_take (self, job, &(dispatch_outcome_t){.status = CW_NO_NODE});
+        }
+    }
+    self->is_aborting = false;
+}
+
+/* ---- waiting ---- */
+
+void engine_list (engine_t *self)
+{
+    size_t room = connection_sets_max_items (&self->sets) + 1;
+    if (room > self->room) {
+        self->room = room;
+        self->items = memory_resize (self->items, room, sizeof *self->items);
+        self->sockets = memory_resize (self->sockets, room, sizeof *self->sockets);
+        self->polled = memory_resize (self->polled, room, sizeof *self->polled);
+    }
+    self->items_count = connection_sets_poll (&self->sets, self->items);
+    self->sockets_count = 0;
+    for (const connection_set_t *set = self->sets.sets; set < self->sets.sets + SETS_COUNT; set++)
+        for (size_t i = 0; i < set->count; i++)
+            if (self->items[set->first + i].fd >= 0)
+                self->sockets[self->sockets_count++] = (beacon_socket_t){
+                    self->items[set->first + i],
+                    channel_socket_id (zmtp_channel (set->client->links[i].zmtp))};
+}
+
+/*  poll refuses more items than the limit on descriptors, so it gets none of a closed link. */
+void engine_poll (engine_t *self, int bell, uint64_t wait_ms)
+{
+    size_t count = self->sockets_count;
+    for (size_t i = 0; i < count; i++)
+        self->polled[i] = self->sockets[i].item;
+    self->polled[count] = (struct pollfd){.fd = bell, .events = POLLIN};
+    poll (self->polled, count + (bell >= 0), (int) MIN (wait_ms, INT_MAX));
+    if (self->polled[count].revents)
+        eventfd_read (bell, &(eventfd_t){0});
+    for (size_t i = 0, k = 0; i < self->items_count; i++)
+        if (self->items[i].fd >= 0)
+            self->items[i].revents = self->polled[k++].revents;
+}
+
+channel_t *engine_lone_channel (const engine_t *self, uint64_t wait_ms)
+{
+    channel_t *channel = NULL;
+    if (connection_sets_pending (&self->sets) != 1)
+        return NULL;
+    for (size_t i = 0; i < SETS_COUNT && !channel; i++)
+        if (self->sets.sets[i].dispatcher)
+            channel = dispatcher_lone_channel (self->sets.sets[i].dispatcher);
+    return channel && channel_may_lend (channel, wait_ms) ? channel : NULL;
+}
+
+/* ---- creation and destruction ---- */
+
+void engine_init (engine_t *self, cw_client_t *client)
+{
+    *self = (engine_t){
+        .sets = {client, {s_prepare, .owners = DISPATCHER_OWNERS_COUNT, .on_demand = true}}};
+    TAILQ_INIT (&self->ended);
+}
+
+void engine_clear (engine_t *self)
+{
+    connection_sets_close (&self->sets);
+    for (size_t i = 0; i < SETS_COUNT; i++)
+        free (self->started[i]);
+    free (self->sizes);
+    free (self->items);
+    free (self->sockets);
+    free (self->polled);
+}
