@@ -10,14 +10,15 @@
 #include "client/client.h"
 #include "messages/memory.h"
 
+#define DOWNLOAD_BYTES 65536u /* A reply of which so much is missing holds up its connection. */
 #define DESTROYED "the client was destroyed before the call had ended"
 
 /* ---- the sizes of jobs ---- */
 
-/*  A write that reads first is taken for a get of its key. */
-static read_id_t s_read_id (const request_t *request, bool replaces)
+/*  A write is taken for a get of its key. */
+static read_id_t s_read_id (const request_t *request, bool writes)
 {
-    bytes_t op = replaces ? bytes_text ("get") : request->op;
+    bytes_t op = writes ? bytes_text ("get") : request->op;
     uint64_t kind = XXH3_64bits_withSeed (op.data, op.size, request->fields);
     kind = XXH3_64bits_withSeed (request->field.data, request->field.size, kind);
     return reply_sizes_id (kind, request->key);
@@ -29,8 +30,10 @@ void loop_add (loop_task_t *task, loop_job_t *job)
     task->prepare (task->argument, &job->job, &prepared);
     const request_t *request = &prepared.call.request;
     job->task = task;
-    if (job->job.replace || !prepared.call.write)
-        job->read = s_read_id (request, job->job.replace != NULL);
+    job->reads = job->job.replace || !prepared.call.write;
+    job->put_bytes = HAS (request, request, value) ? request->value.size + 1 : 0;
+    if (job->reads || job->put_bytes > 0)
+        job->read = s_read_id (request, prepared.call.write);
     task->sent_bytes = MAX (task->sent_bytes, data_value_bytes (request));
     if (task->open++ == 0)
         TAILQ_INIT (&task->jobs);
@@ -43,21 +46,59 @@ static set_size_t s_size (const engine_t *self, const loop_task_t *task)
     uint64_t read_bytes = task->answer_bytes;
     for (dispatch_t *job = TAILQ_FIRST (&task->jobs); self->sizes && job;
          job = TAILQ_NEXT (job, queue)) {
-        uint64_t guess = reply_sizes_guess (self->sizes, ((loop_job_t *) job)->read);
+        const loop_job_t *own = (loop_job_t *) job;
+        uint64_t guess = own->reads ? reply_sizes_guess (self->sizes, own->read) : 0;
         read_bytes = MAX (read_bytes, guess);
     }
     return connection_sets_size (task->sent_bytes, read_bytes, MAX (task->sent_bytes, read_bytes));
 }
 
+/*  A put tells the size of its own key's next read, and nothing of the key's family. */
 static void s_note_size (engine_t *self, const loop_job_t *job, const dispatch_outcome_t *outcome)
 {
-    size_t bytes = job->job.replace ? job->job.replace->read_bytes : outcome->reply.size;
     if (job->read.key == 0 || (outcome->status != CW_OK && outcome->status != CW_NOT_FOUND))
         return;
+    size_t bytes = job->job.replace ? job->job.replace->read_bytes : outcome->reply.size;
+    read_id_t id = job->read;
+    if (job->put_bytes > 0) {
+        bytes = job->put_bytes;
+        id.family = id.key;
+    }
     if (!self->sizes && bytes >= REPLY_SIZES_LARGE_BYTES)
         self->sizes = memory_new (1, sizeof *self->sizes);
     if (self->sizes)
-        reply_sizes_note (self->sizes, job->read, bytes);
+        reply_sizes_note (self->sizes, id, bytes);
+}
+
+static bool s_is_busy (const connection_set_t *set)
+{
+    return set->dispatcher && dispatcher_pending (set->dispatcher) > 0;
+}
+
+static bool s_downloads (const connection_set_t *set)
+{
+    for (size_t i = 0; s_is_busy (set) && i < set->client->count; i++) {
+        zmtp_t *zmtp = set->client->links[i].zmtp;
+        if (zmtp && channel_awaited (zmtp_channel (zmtp)) >= DOWNLOAD_BYTES)
+            return true;
+    }
+    return false;
+}
+
+/*  Nothing foretells the first read of a large value. While it arrives on the connections for small
+ *  requests, those change places with an idle set. */
+static void s_pass_download (engine_t *self)
+{
+    connection_set_t *sets = self->sets.sets;
+    set_size_t other = s_is_busy (&sets[SET_LARGE]) ? SET_MEDIUM : SET_LARGE;
+    if (s_is_busy (&sets[other]) || !s_downloads (&sets[SET_SMALL]))
+        return;
+    const connection_set_t set = sets[SET_SMALL];
+    dispatch_group_t *group = self->started[SET_SMALL];
+    sets[SET_SMALL] = sets[other];
+    self->started[SET_SMALL] = self->started[other];
+    sets[other] = set;
+    self->started[other] = group;
 }
 
 /* ---- jobs ---- */
@@ -99,6 +140,8 @@ static dispatch_group_t *s_group (engine_t *self, loop_task_t *task, set_size_t 
 static void s_start (engine_t *self, loop_task_t *task, bool corks)
 {
     set_size_t size = s_size (self, task);
+    if (size == SET_SMALL)
+        s_pass_download (self);
     bool is_new = !self->sets.sets[size].dispatcher;
     dispatcher_t *dispatcher = connection_sets_open (&self->sets, size);
     dispatch_group_t *group = s_group (self, task, size);

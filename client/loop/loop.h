@@ -24,7 +24,9 @@ typedef struct loop_task loop_task_t;
 typedef struct {
     dispatch_t job; /* must be the first member */
     loop_task_t *task;
-    read_id_t read; /* zero: its reply is small */
+    read_id_t read; /* of the read that it makes, or that a put changes; else zero */
+    bool reads;
+    size_t put_bytes; /* of a put's value, plus 1; else 0 */
 } loop_job_t;
 
 /*  The jobs of one call of the library. */

@@ -61,7 +61,8 @@ struct channel {
     channel_status_t status;
     uint8_t *in; /* received bytes: in[begin .. end) */
     size_t capacity, begin, end;
-    buffer_t out; /* unsent bytes, from `out_offset` on */
+    size_t wanted; /* by the last channel_peek */
+    buffer_t out;  /* unsent bytes, from `out_offset` on */
     size_t out_offset;
     channel_loan_t *loan; /* has `in` meanwhile; else NULL */
     bool corked;          /* the kernel has not been offered `out` yet */
@@ -449,6 +450,7 @@ static void s_take_received (channel_t *self, ssize_t got, int error)
 
 bytes_t channel_peek (channel_t *self, size_t wanted)
 {
+    self->wanted = wanted;
     if (self->fd >= 0 && !self->connecting && !self->loan && self->end - self->begin < wanted) {
         s_make_room (self, wanted);
         ssize_t got =
@@ -474,6 +476,12 @@ size_t channel_unsent (const channel_t *self)
 size_t channel_unread (const channel_t *self)
 {
     return self->end - self->begin;
+}
+
+size_t channel_awaited (const channel_t *self)
+{
+    size_t unread = channel_unread (self);
+    return unread > 0 && self->wanted > unread ? self->wanted - unread : 0;
 }
 
 /* ---- loans ---- */

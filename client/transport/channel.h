@@ -87,5 +87,7 @@ void channel_take (channel_t *self, size_t size);
 /*  These return the bytes that the peer has yet to acknowledge, and those that are not taken. */
 size_t channel_unsent (const channel_t *self);
 size_t channel_unread (const channel_t *self);
+/*  Returns what the last channel_peek has wanted beyond those: the rest of a message under way. */
+size_t channel_awaited (const channel_t *self);
 
 #endif

@@ -7,6 +7,7 @@ unit_tests += %D%/unit
 	%D%/server.c %D%/server.h \
 	%D%/test_affinity.c \
 	%D%/test_client.c \
+	%D%/test_connection_sets.c \
 	%D%/test_direct_routing.c \
 	%D%/test_directory.c \
 	%D%/test_downgrade.c \
