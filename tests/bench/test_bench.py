@@ -117,6 +117,7 @@ class Bench(harness.Case):
             done = self.ycsb(FIELDS=fields)
             self.assertEqual(done.returncode, 0, done.stderr)
             self.assertRegex(done.stderr, r"load, Cartwheel [\d.]+: 100 operations\n(.*\n)*F, Cartwheel [\d.]+: [1-9]")
+            self.assertRegex(" ".join(done.stdout.split()), r"Cartwheel [\d.]+, a client each \| \d.* a client each: [\d.]+ on A, [\d.]+ on F")
             for name in "etcd", "MongoDB", "Valkey":
                 self.assertRegex(done.stdout, r"\| F: read, modify, write \| %s [\d.]+ \| \d|%s is left out, because" % (name, name))
 

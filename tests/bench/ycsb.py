@@ -7,11 +7,12 @@ tables in docs/benchmarks.md and README.md.
 
 Variables, which follow the command, as in `make bench OF=ycsb ROUNDS=1`:
   ROUNDS        turns of each store on each workload (3)
-  RUN_SECONDS   of a turn (10); a round of all stores and workloads takes 18 times as long
+  RUN_SECONDS   of a turn (10); a round of all stores and workloads takes 22 times as long
   KEYS          records of 1,000 bytes (50000); 1 measures a hot key
   FIELDS        of a record, 1 or 10 (1); an update writes one of them
   WORKLOADS     some of: A B C F (all)
-  STORES        some of: cartwheel etcd mongodb valkey (all that are installed)
+  STORES        some of: cartwheel cartwheel-apart etcd mongodb valkey (all that are installed); the 64 threads of `cartwheel` share
+                one client, and those of `cartwheel-apart` have a client each
   PEERS_FOLDER  its bin/ has the other stores, unless they are on the PATH (peers/ in the build folder, which `make peers` fills)
 """
 import contextlib
@@ -28,14 +29,14 @@ from pathlib import Path
 import harness
 import tables
 from churn_rig import BUILD
-from ycsb_stores import Cartwheel, Etcd, MongoDB, Store, Valkey
+from ycsb_stores import Cartwheel, CartwheelApart, Etcd, MongoDB, Store, Valkey
 
 ROUNDS = int(os.environ.get("ROUNDS") or 3)
 SECONDS = float(os.environ.get("RUN_SECONDS") or 10)
 KEYS = int(os.environ.get("KEYS") or 50000)
 FIELDS = int(os.environ.get("FIELDS") or 1)
 WORKLOADS = {"A": "half updates", "B": "5 % updates", "C": "only reads", "F": "read, modify, write"}
-STORES: dict[str, type[Store]] = {kind.name.lower(): kind for kind in (Cartwheel, Etcd, MongoDB, Valkey)}
+STORES: dict[str, type[Store]] = {kind.key(): kind for kind in (Cartwheel, CartwheelApart, Etcd, MongoDB, Valkey)}
 FAULTS = ("failed", "wrong", "stale")
 FIGURES = {"rate": "a second", "p99_ms": "p99, ms", "servers_us": "CPU µs", "clients_us": "the clients' CPU µs", "written": "bytes written"}
 
@@ -55,12 +56,12 @@ def choose_stores() -> dict[str, type[Store]]:
         elif FIELDS > 1 and not kind.has_fields:
             print(f"{kind.name} is left out, because its values have no fields")
         else:
-            chosen[f"{kind.name} {version[0]}.{version[1]}"] = kind
+            chosen[f"{kind.name} {version[0]}.{version[1]}{kind.variant}"] = kind
     return chosen
 
 
 def take_turn(store: Store, workload: str) -> Figures:
-    words = [store.name.lower(), workload, KEYS, FIELDS, SECONDS, *store.wait_for(store.endpoints, "to serve")]
+    words = [store.key(), workload, KEYS, FIELDS, SECONDS, *store.wait_for(store.endpoints, "to serve")]
     before = store.usage()
     done = subprocess.run([BUILD / "tests/bench/ycsb_load", *map(str, words)], stdout=subprocess.PIPE, preexec_fn=harness._follow_parent)
     if done.returncode != 0:
@@ -97,21 +98,34 @@ def markdown(rows: list[list[str]], texts: int) -> list[str]:
     return ["| " + " | ".join(row) + " |" for row in (rows[0], rule, *rows[1:])]
 
 
-def table(results: Results) -> list[str]:
+def table(results: Results, kinds: dict[str, type[Store]]) -> list[str]:
     rows = [["workload", "store", *FIGURES.values(), "Cartwheel's rate to it"]]
     for workload, stores in results.items():
-        ours = [figures["rate"] for title, figures in stores.items() if title.startswith(Cartwheel.name)]
+        ours = [figures["rate"] for title, figures in stores.items() if kinds[title] is Cartwheel]
         for title, figures in stores.items():
-            compared = ours and figures["rate"] and not title.startswith(Cartwheel.name)
+            compared = ours and figures["rate"] and kinds[title] is not Cartwheel
             rows.append([f"{workload}: {WORKLOADS[workload]}", title, *(rounded(figures[name]) for name in FIGURES),
                          f"{ours[0] / figures['rate']:.1f}" if compared else ""])
     return markdown(rows, 2)
 
 
-def write_readme(results: Results) -> None:
-    """README.md has only the rates of two workloads."""
-    rows = [["operations a second", *(title.split()[0] for title in results["A"])],
-            *([WORKLOADS[workload], *(rounded(figures["rate"]) for figures in results[workload].values())] for workload in "AC")]
+def sharing(results: Results, kinds: dict[str, type[Store]]) -> str:
+    """Compares the CPU time of Cartwheel's two rows, if both have run."""
+    titles = {kind: title for title, kind in kinds.items()}
+    if not {Cartwheel, CartwheelApart} <= titles.keys():
+        return ""
+    shares = []
+    for workload, stores in results.items():
+        shared, apart = (stores[titles[kind]]["servers_us"] + stores[titles[kind]]["clients_us"] for kind in (Cartwheel, CartwheelApart))
+        shares.append(f"{shared / apart:.2f} on {workload}")
+    return f" The CPU time of servers and clients with one client, as a share of that with a client each: {', '.join(shares)}."
+
+
+def write_readme(results: Results, kinds: dict[str, type[Store]]) -> None:
+    """README.md has only the rates of two workloads, and one row of each store."""
+    titles = [title for title, kind in kinds.items() if not kind.variant]
+    rows = [["operations a second", *(kinds[title].name for title in titles)],
+            *([WORKLOADS[workload], *(rounded(results[workload][title]["rate"]) for title in titles)] for workload in "AC")]
     page = Path(os.environ["CARTWHEEL_SOURCE"], "README.md")
     text, count = re.subn(rf"(?m)^\| {rows[0][0]} \|.*\n(\|.*\n)*", "\n".join(markdown(rows, 1)) + "\n", page.read_text(encoding="utf-8"))
     assert count == 1, "README.md must have one such table"
@@ -125,14 +139,15 @@ def main() -> None:
     load_average = os.getloadavg()[0]
     results, faults = measure(kinds, workloads)
     rounds = f"Medians of {ROUNDS} turns" if ROUNDS > 1 else "One run: turns"
-    lines = [*table(results), "", textwrap.fill(f"{rounds} of {SECONDS:g} s on {KEYS:,} records: {time.strftime('%Y-%m-%d')}, "
-                                                f"{os.cpu_count()} cores, load average {load_average:.1f} before it.", 100)]
+    lines = [*table(results, kinds), "",
+             textwrap.fill(f"{rounds} of {SECONDS:g} s on {KEYS:,} records: {time.strftime('%Y-%m-%d')}, "
+                           f"{os.cpu_count()} cores, load average {load_average:.1f} before it.{sharing(results, kinds)}", 100)]
     print(*lines, sep="\n")
     if faults:
         sys.exit("\n".join(["These turns had faults, so their figures do not count:", *faults]))
     if writes:
         tables.replace("YCSB", "workload", lines)
-        write_readme(results)
+        write_readme(results, kinds)
 
 
 if __name__ == "__main__":

@@ -1,4 +1,7 @@
-/*  ycsb_cartwheel.c - see ycsb_store.h. It uses only the public calls of the C library. */
+/*  ycsb_cartwheel.c - see ycsb_store.h. It uses only the public calls of the C library.
+ *
+ *  The lines of `cartwheel` share one client, and each of `cartwheel-apart` has its own.
+ */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -13,7 +16,12 @@ typedef struct {
     cw_fields_t fields;
 } line_t;
 
-static void *s_open (const char *endpoints)
+static struct {
+    cw_client_t *client;
+    size_t lines;
+} s_shared;
+
+static void *s_open_apart (const char *endpoints)
 {
     line_t *self = memory_new (1, sizeof *self);
     self->client = cw_new (endpoints, PROTOCOL_SILENCE_MS);
@@ -24,12 +32,22 @@ static void *s_open (const char *endpoints)
     return self;
 }
 
+static void *s_open (const char *endpoints)
+{
+    line_t *self = s_shared.lines++ == 0 ? s_open_apart (endpoints) : memory_new (1, sizeof *self);
+    if (self->client)
+        s_shared.client = self->client;
+    self->client = s_shared.client;
+    return self;
+}
+
 static void s_close (void *line)
 {
     line_t *self = line;
     cw_fields_clear (&self->fields);
     cw_result_clear (&self->result);
-    cw_destroy (&self->client);
+    if (self->client != s_shared.client || --s_shared.lines == 0)
+        cw_destroy (&self->client);
     free (self);
 }
 
@@ -82,3 +100,5 @@ static const char *s_write (void *line, ycsb_write_t kind, const ycsb_record_t *
 }
 
 const ycsb_store_t ycsb_cartwheel = {"cartwheel", s_open, s_read, s_write, s_close};
+const ycsb_store_t ycsb_cartwheel_apart = {"cartwheel-apart", s_open_apart, s_read, s_write,
+                                           s_close};

@@ -243,7 +243,8 @@ static void s_take_turn (turn_t *turn, double seconds, char **endpoints, size_t 
 
 int main (int argc, char **argv)
 {
-    const ycsb_store_t *stores[] = {&ycsb_cartwheel, &ycsb_etcd, &ycsb_mongodb, &ycsb_valkey};
+    const ycsb_store_t *stores[] = {&ycsb_cartwheel, &ycsb_cartwheel_apart, &ycsb_etcd,
+                                    &ycsb_mongodb, &ycsb_valkey};
     turn_t turn = {0};
     double seconds = 0;
     if (argc > 6) {

@@ -34,7 +34,8 @@ typedef struct {
     void (*close) (void *line);
 } ycsb_store_t;
 
-extern const ycsb_store_t ycsb_cartwheel, ycsb_etcd, ycsb_mongodb, ycsb_valkey;
+extern const ycsb_store_t ycsb_cartwheel, ycsb_cartwheel_apart, ycsb_etcd, ycsb_mongodb,
+    ycsb_valkey;
 
 static const char ycsb_names[YCSB_FIELDS_MAX][7] = {"field0", "field1", "field2", "field3",
                                                     "field4", "field5", "field6", "field7",

@@ -25,6 +25,7 @@ PATH = os.pathsep.join([str(Path(os.environ.get("PEERS_FOLDER") or BUILD / "peer
 class Store:
     name: str
     program: str
+    variant = ""  # of its clients
     oldest = (0, 0)  # of the versions that are measured
     has_fields = True
 
@@ -35,6 +36,11 @@ class Store:
         self.servers = harness.free_endpoints(SERVERS)
         self.addresses = [harness.host_port(endpoint) for endpoint in self.servers]
         self.start()
+
+    @classmethod
+    def key(cls) -> str:
+        """Its name in $STORES, and for ycsb_load.c."""
+        return cls.name.lower()
 
     @classmethod
     def version(cls) -> Optional[tuple[int, ...]]:
@@ -79,7 +85,7 @@ class Store:
 
 
 class Cartwheel(Store):
-    """The nodes have default settings."""
+    """The nodes have default settings, and all threads share one client."""
     name, program = "Cartwheel", harness.program()
 
     def start(self) -> None:
@@ -88,6 +94,15 @@ class Cartwheel(Store):
 
     def endpoints(self) -> list[str]:
         return [" ".join(self.servers[first:] + self.servers[:first]) for first in range(SERVERS)]
+
+
+class CartwheelApart(Cartwheel):
+    """Each thread has its own client, as in a program with a process for each worker."""
+    variant = ", a client each"
+
+    @classmethod
+    def key(cls) -> str:
+        return "cartwheel-apart"
 
 
 class Etcd(Store):
