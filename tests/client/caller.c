@@ -2,18 +2,24 @@
  *
  *  tests/cluster/lib/callers.py defines the requests. The callers for other languages in this
  *  folder take the same ones. Bytes are hexadecimal, and times are milliseconds.
+ *
+ *  Each argument is the descriptor of a socket. A further thread serves the requests that come
+ *  there, with the same client. No `connect` may come after the first of those requests.
  */
 #include <errno.h>
 #include <jansson.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "client/cartwheel.h"
 
 #define CALLER_NODES 16
 #define CALLER_CHANGES 16
+#define CALLER_THREADS 16
 
 static uint64_t s_now_ms (void)
 {
@@ -414,21 +420,46 @@ static json_t *s_do (cw_client_t **client_p, const json_t *request)
     return answer;
 }
 
-int main (void)
+static cw_client_t *s_client;
+
+static void s_serve (FILE *requests, FILE *answers)
 {
-    cw_client_t *client = NULL;
     json_t *request;
-    while ((request = json_loadf (stdin, JSON_DISABLE_EOF_CHECK, NULL)) != NULL) {
+    while ((request = json_loadf (requests, JSON_DISABLE_EOF_CHECK, NULL)) != NULL) {
         bool each = !strcmp (s_text (request, "quorum"), "each");
-        if (client)
-            cw_set_quorum (client, each ? CW_QUORUM_EACH : CW_QUORUM_LOCAL);
-        json_t *answer = s_do (&client, request);
-        json_dumpf (answer, stdout, JSON_COMPACT);
-        putchar ('\n');
-        fflush (stdout);
+        if (s_client)
+            cw_set_quorum (s_client, each ? CW_QUORUM_EACH : CW_QUORUM_LOCAL);
+        json_t *answer = s_do (&s_client, request);
+        json_dumpf (answer, answers, JSON_COMPACT);
+        fputc ('\n', answers);
+        fflush (answers);
         json_decref (answer);
         json_decref (request);
     }
-    cw_destroy (&client);
+}
+
+static void *s_serve_socket (void *number)
+{
+    int fd = (int) strtol (number, NULL, 10);
+    FILE *requests = fdopen (fd, "r"), *answers = fdopen (dup (fd), "w");
+    if (!requests || !answers)
+        abort ();
+    s_serve (requests, answers);
+    fclose (requests);
+    fclose (answers);
+    return NULL;
+}
+
+int main (int argc, char **argv)
+{
+    pthread_t threads[CALLER_THREADS];
+    json_object_seed (0);
+    for (int i = 1; i < argc; i++)
+        if (i > CALLER_THREADS || pthread_create (&threads[i - 1], NULL, s_serve_socket, argv[i]))
+            abort ();
+    s_serve (stdin, stdout);
+    for (int i = 1; i < argc; i++)
+        pthread_join (threads[i - 1], NULL);
+    cw_destroy (&s_client);
     return 0;
 }

@@ -4,6 +4,7 @@ Each has `call(operation, given)`, which answers as in ways.py. None sends a wri
 only the product does.
 """
 import contextlib
+import copy
 import http.client
 import json
 import socket
@@ -16,6 +17,7 @@ from commands import ABSENT, DONE as EXIT_DONE, LATE, REFUSED as EXIT_REFUSED, U
 from history import DONE, LIMIT, REFUSED, UNKNOWN, adds_in
 
 CALL_MS = 4000
+SHARING_THREADS = 3  # of one C client
 # On an overloaded machine, Node.js alone may need over a minute to start.
 HANG_SECONDS = callers.ANSWER_SECONDS = 240
 # After these the manual says that nothing was stored.
@@ -270,4 +272,13 @@ def open_all(stack, rig):
         way = (LibraryOfC if name == "C" else ways.Library)(caller, rig.endpoints(turn), False)
         caller.connect(rig.endpoints(turn), direct=turn % 2 == 0, timeout=CALL_MS)
         found.append((name, way, ALL))
+    shared = callers.Caller(callers.libcartwheel(), SHARING_THREADS - 1)
+    stack.callback(shared.close_files)
+    stack.enter_context(shared.process)
+    stack.callback(shared.process.kill)
+    for number, thread in enumerate((shared, *shared.threads), 1):
+        way = copy.copy(way) if number > 1 else LibraryOfC(shared, rig.endpoints(1), False)
+        way.caller = thread
+        found.append(("shared C/%d" % number, way, ALL))
+    shared.connect(rig.endpoints(1), timeout=CALL_MS)
     return found

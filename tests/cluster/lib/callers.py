@@ -10,10 +10,13 @@ All do `expire` (`seconds`), `persist`, `ttl` and `write` (`changes`). C answers
 `sums` of its adds, and also does `overwrite`, which reads first. A `create` of a key that
 exists answers `changed`. With `member`, C's `remove` and `exists` take `field` as the member of a set.
 """
+import contextlib
+import copy
 import json
 import os
 import re
 import select
+import socket
 import subprocess
 import sys
 import tempfile
@@ -83,19 +86,29 @@ def _run(command, folder, seconds):
     return subprocess.run(command, cwd=folder, capture_output=True, text=True, timeout=seconds)
 
 
-def _run_c(pieces, seconds):
-    """Those with functions stand before `main`, which has the others."""
-    functions = [one for one in pieces if re.search(r"^(#include|static) ", one, re.MULTILINE)]
-    program = "\n".join([*functions, "int main (void)\n{", *(one for one in pieces if one not in functions), "}\n"])
-    libraries = [os.path.join(BUILD, "lib%s.a" % name) for name in ("client", "resolver", "messages")]
+def _configured(name):
     with open(os.path.join(BUILD, "Makefile"), encoding="utf-8") as makefile:
-        configured = dict(re.findall(r"(?m)^(WARNINGS|MSGPACK_LIBS) = (.*)", makefile.read()))
-    strict = ["-Werror"] if "-Werror" in configured["WARNINGS"].split() else []
+        return re.search(r"(?m)^%s = (.*)" % name, makefile.read())[1].split()
+
+
+def c_libraries():
+    """What a program links to hold a copy of libcartwheel."""
+    return [*(os.path.join(BUILD, "lib%s.a" % name) for name in ("client", "resolver", "messages")), "-lsodium", *_configured("MSGPACK_LIBS"), "-lxxhash"]
+
+
+def c_program(pieces):
+    """Joins the pieces of a page. Those with functions stand before `main`, which has the others."""
+    functions = [one for one in pieces if re.search(r"^(#include|static) ", one, re.MULTILINE)]
+    return "\n".join([*functions, "int main (void)\n{", *(one for one in pieces if one not in functions), "}\n"])
+
+
+def _run_c(pieces, seconds):
+    strict = ["-Werror"] if "-Werror" in _configured("WARNINGS") else []
     with tempfile.TemporaryDirectory() as folder:
         file = os.path.join(folder, "page")
         subprocess.run([os.environ.get("CC", "cc"), "-std=c11", "-Wall", "-Wextra", *strict, "-I", os.path.join(SOURCE, "client"), "-x", "c", "-", "-x", "none",
-                        *libraries, "-lsodium", *configured["MSGPACK_LIBS"].split(), "-lxxhash", "-o", file],
-                       input=program, text=True, check=True, timeout=seconds)
+                        *c_libraries(), "-o", file],
+                       input=c_program(pieces), text=True, check=True, timeout=seconds)
         return _run([file], folder, seconds)
 
 
@@ -137,21 +150,30 @@ class Protocol:
 class Caller:
     """A process with one client."""
 
-    def __init__(self, command):
-        self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
-                                        preexec_fn=harness._follow_parent)
+    def __init__(self, command, threads=0):
+        """The caller of C can have further `threads`, which share its client. Each is a Caller too, but must not connect."""
+        pairs = [socket.socketpair() for _ in range(threads)]
+        numbers = [far.fileno() for _, far in pairs]
+        self.process = subprocess.Popen([*command, *map(str, numbers)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
+                                        pass_fds=numbers, preexec_fn=harness._follow_parent)
+        self.requests, self.answers, self.threads = self.process.stdin, self.process.stdout, []
+        for near, far in pairs:
+            with near, far:
+                thread = copy.copy(self)
+                thread.requests, thread.answers, thread.threads = near.makefile("w"), near.makefile("r"), []
+                self.threads.append(thread)
 
     def send(self, do, **fields):
         """Begins a call; its answer is to be received before the next one."""
-        self.process.stdin.write(json.dumps({"do": do, **fields}, default=bytes.hex) + "\n")
-        self.process.stdin.flush()
+        self.requests.write(json.dumps({"do": do, **fields}, default=bytes.hex) + "\n")
+        self.requests.flush()
 
     def receive(self):
-        ready, _, _ = select.select([self.process.stdout], [], [], ANSWER_SECONDS)
+        ready, _, _ = select.select([self.answers], [], [], ANSWER_SECONDS)
         if not ready:
             self.process.kill()
             raise AssertionError("%s does not answer" % self.process.args)
-        line = self.process.stdout.readline()
+        line = self.answers.readline()
         assert line, "the caller ended with %s" % self.process.wait(harness.STOP_SECONDS)
         answer = json.loads(line)
         for name in ("values", "context", "tag"):
@@ -172,7 +194,12 @@ class Caller:
         """Goes on with a new client of these nodes. `options`: discovery, its certificate and the server_keys."""
         assert self.call("connect", endpoints=" ".join(endpoints), timeout=timeout, direct=direct, **options)["status"] == "ok"
 
+    def close_files(self):
+        for one in *self.threads, self:
+            with contextlib.suppress(BrokenPipeError):
+                one.requests.close()
+            one.answers.close()
+
     def close(self):
-        self.process.stdin.close()
-        self.process.stdout.close()
+        self.close_files()
         assert self.process.wait(harness.STOP_SECONDS) == 0
