@@ -122,12 +122,18 @@ test_programs += %D%/examples/cart
 %C%_examples_cart_LDADD = $(client_libraries)
 test_programs += %D%/examples/cart_fields
 %C%_examples_cart_fields_LDADD = $(client_libraries)
+if GATEWAYS
+test_programs += %D%/examples/libevent_server
+%C%_examples_libevent_server_LDADD = $(client_libraries) $(EVENT_LIBS)
+endif
 test_programs += %D%/examples/lock
 %C%_examples_lock_LDADD = $(client_libraries)
 test_programs += %D%/examples/session
 %C%_examples_session_LDADD = $(client_libraries)
 test_programs += %D%/examples/stock
 %C%_examples_stock_LDADD = $(client_libraries)
+test_programs += %D%/examples/threaded_server
+%C%_examples_threaded_server_LDADD = $(client_libraries)
 test_programs += %D%/examples/user_name
 %C%_examples_user_name_LDADD = $(client_libraries)
 

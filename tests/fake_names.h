@@ -32,7 +32,7 @@ int getaddrinfo (const char *name, const char *service, const struct addrinfo *h
     int (*ask) (const char *, const char *, const struct addrinfo *, struct addrinfo **);
     void *symbol = dlsym (RTLD_NEXT, "getaddrinfo");
     memcpy (&ask, &symbol, sizeof ask);
-    if (!name || !strstr (name, ".toys"))
+    if (!name || !strstr (name, ".toys") || (hints && (hints->ai_flags & AI_NUMERICHOST)))
         return ask (name, service, hints, found);
     atomic_fetch_add (&fake_names.asked, 1);
     while (atomic_load (&fake_names.silent))

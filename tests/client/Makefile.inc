@@ -44,12 +44,16 @@ EXTRA_DIST += \
 	%D%/races.mjs \
 	%D%/shop.mjs \
 	%D%/shop.py \
+	%D%/stage.h \
 	%D%/web_shop.py
 
-test_programs += %D%/caller %D%/races %D%/scenes %D%/shop
+test_programs += %D%/caller %D%/races %D%/scenes %D%/sharing %D%/shop %D%/started_calls %D%/storm
 %C%_caller_LDADD = $(client_libraries)
 %C%_races_LDADD = $(client_libraries)
 %C%_scenes_LDADD = $(client_libraries)
+%C%_sharing_LDADD = $(client_libraries)
 %C%_shop_LDADD = $(client_libraries) -lm
+%C%_started_calls_LDADD = $(client_libraries)
+%C%_storm_LDADD = $(client_libraries)
 
 include %D%/dispatcher/Makefile.inc

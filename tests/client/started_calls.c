@@ -1,0 +1,281 @@
+/*  started_calls.c - what cartwheel.h promises to a program with its own event loop, one scene for
+ *  each promise. See stage.h.
+ */
+#include "stage.h"
+#include "tests/fake_names.h"
+
+#define SHORT_MS 100
+#define IDLE_WAKES_COUNT 50u
+
+typedef struct job {
+    cw_client_t *client;
+    cw_call_t call;
+    cw_call_options_t with;
+    unsigned ends;
+    struct job *next; /* `done` starts it */
+    bool blocks;      /* `done` makes blocking calls */
+} job_t;
+
+static thread_local bool s_may_end; /* The thread is in cw_process or cw_destroy. */
+
+static job_t s_job (cw_client_t *client, cw_op_t op, const char *key)
+{
+    job_t job = {.client = client,
+                 .call = {.op = op, .key = stage_text (key)},
+                 .with.size = sizeof job.with};
+    if (op == CW_SET || op == CW_PUT)
+        job.call.value = job.call.key;
+    job.with.amount = op == CW_ADD;
+    return job;
+}
+
+static void s_start (job_t *job);
+
+static void *s_use (void *client)
+{
+    stage_use (client, "blocking");
+    return nullptr;
+}
+
+static void s_done (void *argument, cw_call_t *call, const char *error)
+{
+    job_t *job = argument;
+    EXPECT (s_may_end, "`done` runs only in cw_process or cw_destroy");
+    EXPECT (call == &job->call && job->ends++ == 0, "`done` runs once, with its call");
+    EXPECT (strcmp (error, cw_error (job->client)) == 0, "cw_error has `%s`", error);
+    EXPECT (call->status == CW_NOT_FOUND || (call->status == CW_OK) == !*error,
+            "%s comes with `%s`", cw_status_name (call->status), error);
+    if (job->blocks) {
+        s_use (job->client);
+        pthread_join (stage_spawn (s_use, job->client), nullptr);
+        cw_process (job->client);
+    }
+    if (job->next)
+        s_start (job->next);
+}
+
+static void s_start (job_t *job)
+{
+    bool may_end = s_may_end;
+    s_may_end = false;
+    cw_start (job->client, &job->call, &job->with, s_done, job);
+    s_may_end = may_end;
+}
+
+static void s_process (cw_client_t *client)
+{
+    s_may_end = true;
+    cw_process (client);
+    s_may_end = false;
+}
+
+static void s_destroy (cw_client_t **client_p)
+{
+    s_may_end = true;
+    cw_destroy (client_p);
+    s_may_end = false;
+}
+
+/*  The loop has no time-out of its own. */
+static void s_await (job_t *job, cw_status_t wanted)
+{
+    for (int fd = cw_fd (job->client); job->ends == 0;)
+        if (stage_is_readable (fd, -1))
+            s_process (job->client);
+    EXPECT (job->call.status == wanted, "op %d on `%s` ends as %s, not as %s", job->call.op,
+            (const char *) job->call.key.data, cw_status_name (wanted),
+            cw_status_name (job->call.status));
+    EXPECT (wanted != CW_OK || job->call.op != CW_GET ||
+                stage_has_value (&job->call.result, job->call.key.data),
+            "a get has the value");
+    cw_result_clear (&job->call.result);
+}
+
+static void s_run (job_t job, cw_status_t wanted)
+{
+    s_start (&job);
+    s_await (&job, wanted);
+}
+
+static void s_ops (cw_client_t **client_p, const char *)
+{
+    static const struct {
+        cw_op_t op;
+        cw_status_t status;
+    } steps[] = {{CW_REMOVE, CW_NOT_FOUND},
+                 {CW_SET, CW_OK},
+                 {CW_SET, CW_OK},
+                 {CW_GET, CW_OK},
+                 {CW_TTL, CW_OK},
+                 {CW_PERSIST, CW_OK},
+                 {CW_ADD, CW_OK},
+                 {CW_REMOVE, CW_OK},
+                 {CW_GET, CW_NOT_FOUND},
+                 {CW_REMOVE, CW_NOT_FOUND},
+                 {(cw_op_t) 99, CW_BAD_REQUEST}};
+    cw_client_t *client = *client_p;
+    for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
+        s_run (s_job (client, steps[i].op, "started"), steps[i].status);
+        job_t job = s_job (client, steps[i].op, "batch");
+        cw_many_with (client, &job.call, &job.with, 1);
+        job.ends = 1;
+        s_await (&job, steps[i].status);
+    }
+    s_run (s_job (client, CW_GET, ""), CW_BAD_REQUEST);
+    EXPECT_STATUS (client, cw_set (client, "started", 7, "old", 3), CW_OK);
+    s_run (s_job (client, CW_SET, "started"), CW_OK);
+    s_run (s_job (client, CW_GET, "started"), CW_OK);
+    unsigned wakes = 0;
+    while (stage_is_readable (cw_fd (client), SHORT_MS / 2) && ++wakes < IDLE_WAKES_COUNT)
+        s_process (client);
+    EXPECT (wakes < IDLE_WAKES_COUNT, "the descriptor of an idle client comes to rest");
+}
+
+static void s_calls_in_done (cw_client_t **client_p, const char *)
+{
+    job_t set = s_job (*client_p, CW_SET, "chain"), get = s_job (*client_p, CW_GET, "chain");
+    job_t bad = s_job (*client_p, CW_GET, ""), beside = s_job (*client_p, CW_SET, "beside");
+    set.next = &bad;
+    bad.next = &get;
+    set.blocks = bad.blocks = true;
+    s_start (&set);
+    s_start (&beside);
+    s_await (&get, CW_OK);
+    s_await (&bad, CW_BAD_REQUEST);
+    s_await (&set, CW_OK);
+    s_await (&beside, CW_OK);
+}
+
+static void *s_await_key (void *client)
+{
+    while (cw_exists (client, "driven", 6) != CW_OK)
+        s_use (client);
+    for (int i = 0; i < 3; i++)
+        s_use (client);
+    return nullptr;
+}
+
+static void *s_start_late (void *job)
+{
+    poll (nullptr, 0, SHORT_MS); /* Mostly the loop sleeps by then. */
+    s_start (job);
+    return nullptr;
+}
+
+static void s_other_threads (cw_client_t **client_p, const char *)
+{
+    job_t put = s_job (*client_p, CW_PUT, "driven"), get = s_job (*client_p, CW_GET, "driven");
+    int fd = cw_fd (*client_p);
+    s_start (&put);
+    pthread_join (stage_spawn (s_await_key, *client_p), nullptr);
+    EXPECT (stage_is_readable (fd, STAGE_TIMEOUT_MS / 2), "the loop hears of the ended call");
+    s_await (&put, CW_OK);
+    pthread_t thread = stage_spawn (s_start_late, &get);
+    while (!stage_is_readable (fd, -1) || (s_process (*client_p), get.ends == 0))
+        continue;
+    pthread_join (thread, nullptr);
+    s_await (&get, CW_OK);
+}
+
+static void s_time_limits (cw_client_t **client_p, const char *)
+{
+    cw_client_t *client = *client_p;
+    stage_use (client, "limit");
+    job_t patient = s_job (client, CW_GET, "limit"), hasty = patient;
+    hasty.call.options.timeout_ms = SHORT_MS;
+    stage_order ("freeze");
+    s_start (&patient);
+    s_run (hasty, CW_TIMEOUT);
+    EXPECT (patient.ends == 0, "the other call has the client's time-out");
+    stage_order ("thaw soon");
+    hasty.call.options.timeout_ms = 1;
+    EXPECT (cw_many (client, &hasty.call, 1) == 0, "a batch ignores it: %s", cw_error (client));
+    cw_result_clear (&hasty.call.result);
+    s_await (&patient, CW_OK);
+}
+
+static void s_open_calls_end (cw_client_t **client_p, const char *)
+{
+    cw_client_t *client = *client_p;
+    s_run (s_job (client, CW_SET, "open"), CW_OK);
+    job_t put = s_job (client, CW_PUT, "open"), get = s_job (client, CW_GET, "open");
+    job_t late = s_job (client, CW_PUT, "never sent"), hasty = get;
+    get.next = &late;
+    hasty.call.options.timeout_ms = SHORT_MS;
+    stage_order ("freeze");
+    s_start (&put);
+    s_start (&get);
+    s_run (hasty, CW_TIMEOUT); /* By then the others are sent. */
+    s_destroy (client_p);
+    EXPECT (put.ends == 1 && get.ends == 1 && late.ends == 1, "cw_destroy ends each call");
+    EXPECT (put.call.status == CW_UNKNOWN, "a sent write is %s", cw_status_name (put.call.status));
+    EXPECT (get.call.status > CW_NOT_FOUND && late.call.status > CW_NOT_FOUND, "the others fail");
+}
+
+static job_t s_inherited[2];
+
+static void s_be_child (cw_client_t *client)
+{
+    s_run (s_job (client, CW_SET, "child"), CW_OK);
+    s_use (client);
+    s_destroy (&client);
+    EXPECT (s_inherited[0].ends + s_inherited[1].ends == 0, "the parent's calls do not end here");
+}
+
+static void s_only_destroy (cw_client_t *client)
+{
+    s_destroy (&client);
+    EXPECT (s_inherited[0].ends + s_inherited[1].ends == 0, "the parent's calls do not end here");
+}
+
+/*  The first round forks before the client has a connection, so its calls are not sent yet. */
+static void s_fork (cw_client_t **client_p, const char *)
+{
+    cw_client_t *client = *client_p;
+    int fd = cw_fd (client);
+    for (int64_t round = 1, count; round <= 2; round++) {
+        s_inherited[0] = s_job (client, CW_ADD, "forked");
+        s_inherited[1] = s_job (client, CW_GET, "");
+        s_start (&s_inherited[0]);
+        s_start (&s_inherited[1]);
+        stage_fork (s_be_child, client);
+        stage_fork (s_only_destroy, client);
+        EXPECT (cw_fd (client) == fd, "the parent keeps its descriptor");
+        s_await (&s_inherited[1], CW_BAD_REQUEST);
+        s_await (&s_inherited[0], CW_OK);
+        EXPECT_STATUS (client, cw_add (client, "forked", 6, 0, nullptr, &count), CW_OK);
+        EXPECT (count == round, "%d adds have made %d", (int) round, (int) count);
+    }
+}
+
+static void s_lookup (cw_client_t **, const char *endpoints)
+{
+    char address[64], node[64];
+    unsigned port;
+    EXPECT (sscanf (endpoints, "tcp://%63[^:]:%u", address, &port) == 2, "an endpoint");
+    snprintf (node, sizeof node, "node.toys:%u", port);
+    fake_names_set (address);
+    fake_names.silent = true;
+    cw_client_t *client = cw_new (node, STAGE_TIMEOUT_MS);
+    job_t set = s_job (client, CW_SET, "named"), hasty = s_job (client, CW_GET, "named");
+    hasty.call.options.timeout_ms = SHORT_MS;
+    s_start (&set);
+    s_run (hasty, CW_NO_NODE);
+    EXPECT (set.ends == 0, "the loop has turned while the name server was silent");
+    fake_names.silent = false;
+    s_await (&set, CW_OK);
+    s_destroy (&client);
+}
+
+int main (int argc, char **argv)
+{
+    static const stage_scene_t scenes[] = {{"ops", s_ops},
+                                           {"calls in done", s_calls_in_done},
+                                           {"other threads", s_other_threads},
+                                           {"time limits", s_time_limits},
+                                           {"destroy", s_open_calls_end},
+                                           {"fork", s_fork},
+                                           {"lookup", s_lookup},
+                                           {}};
+    return stage_main (scenes, argc, argv);
+}
