@@ -245,8 +245,8 @@ channel_t *engine_lone_channel (const engine_t *self, uint64_t wait_ms)
 
 void engine_init (engine_t *self, cw_client_t *client)
 {
-    *self = (engine_t){
-        .sets = {client, {s_prepare, .owners = DISPATCHER_OWNERS_COUNT, .on_demand = true}}};
+    *self = (engine_t){.sets = {client, .options = {s_prepare, .owners = DISPATCHER_OWNERS_COUNT,
+                                                    .on_demand = true}}};
     TAILQ_INIT (&self->ended);
 }
 
