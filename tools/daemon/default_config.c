@@ -22,9 +22,10 @@
 #define SERVICE_DATA "/var/lib/cartwheel/node"
 #define SERVICE_OPTIONS "/etc/cartwheel/node.env"
 
+#define FIRST_LINE "#   `cartwheeld` without --config runs this node. Edit this file as you like;\n"
+
 /*  Uses the names and ports of config/node.cfg, so that a copy of that file opens the same data. */
-static const char s_text[] =
-    "#   `cartwheeld` without --config runs this node. Edit this file as you like;\n"
+static const char s_text[] = FIRST_LINE
     "#   cartwheel.cfg(5) explains these settings and all others.\n"
     "\n"
     "node\n"
@@ -94,6 +95,11 @@ int default_config_open (config_draft_t *draft, bool hosts, char *why)
     config_draft_open (draft, file, s_text);
     draft->temporary = data != NULL;
     return 0;
+}
+
+bool default_config_wrote (const config_draft_t *draft)
+{
+    return draft->text.size > 0 && config_draft_has_comment (draft, FIRST_LINE);
 }
 
 bool default_config_misses_service (const config_draft_t *draft, recovery_t option, char *why)

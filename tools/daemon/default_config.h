@@ -13,6 +13,8 @@
 /*  Finds the file (cartwheeld(8), FILES), and reads it if it exists. `hosts`: --listen or --join is
  *  given. Returns 0 or -1. */
 int default_config_open (config_draft_t *draft, bool hosts, char *why);
+/*  Returns true if the text began as that file's, wherever it is now. */
+bool default_config_wrote (const config_draft_t *draft);
 /*  The options that repair or read an existing node. */
 typedef enum { RECOVERY_NONE, RECOVERY_EXPORT, RECOVERY_SALVAGE, RECOVERY_LOSE_DATA } recovery_t;
 /*  Whether the option would meet a new node in the user's home, while this machine's service has

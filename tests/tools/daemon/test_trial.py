@@ -37,6 +37,9 @@ class Trial(Machines):
     def grown(self, *options):
         one, two = self.machines(2)
         self.tried(one, *options, key=True)
+        one.start("--config", str(one.file), until="serving clients")  # The trial's own file is no choice.
+        one.healthy(1)
+        one.stop()
         one.start("--listen", one.address)
         one.healthy(1)
         two.start("--join", one.address)
