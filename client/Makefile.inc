@@ -144,7 +144,7 @@ lib_LTLIBRARIES = libcartwheel.la
 libcartwheel_la_SOURCES = $(libclient_a_SOURCES) $(libresolver_a_SOURCES) $(libmessages_a_SOURCES)
 libcartwheel_la_CFLAGS = $(AM_CFLAGS)
 libcartwheel_la_LIBADD = $(SODIUM_LIBS) $(MSGPACK_LIBS) $(XXHASH_LIBS)
-libcartwheel_la_LDFLAGS = -pthread $(INSTRUMENT) -Wl,-z,nodelete -version-info 5:0:5 -export-symbols-regex '^cw_'
+libcartwheel_la_LDFLAGS = $(AM_LDFLAGS) -Wl,-z,nodelete -version-info 5:0:5 -export-symbols-regex '^cw_'
 
 # What a program that uses the library is built with: pkg-config's file, and its manual page under
 # the name of each function.

@@ -62,6 +62,17 @@ void *memmove (void *to, const void *from, size_t size)
     return s_copy (to, from, size, __builtin_return_address (0));
 }
 
+/*  Their names under _FORTIFY_SOURCE. */
+void *checked_move (void *to, const void *from, size_t size, size_t room) __asm__ ("__memmove_chk");
+void *checked_move (void *to, const void *from, size_t size, size_t room)
+{
+    if (size > room)
+        abort ();
+    return s_copy (to, from, size, __builtin_return_address (0));
+}
+void *checked_copy (void *, const void *, size_t, size_t) __asm__ ("__memcpy_chk")
+    __attribute__ ((alias ("__memmove_chk")));
+
 __attribute__ ((destructor)) static void s_tell (void)
 {
     const char *report = getenv ("CARTWHEEL_COPIES");

@@ -209,6 +209,26 @@ int ppoll (struct pollfd *items, nfds_t count, const struct timespec *timeout, c
     return next (items, count, timeout ? &time : NULL, mask);
 }
 
+/*  Their names under _FORTIFY_SOURCE. */
+int checked_poll (struct pollfd *items, nfds_t count, int ms, size_t room) __asm__ ("__poll_chk");
+int checked_ppoll (struct pollfd *items, nfds_t count, const struct timespec *timeout,
+                   const sigset_t *mask, size_t room) __asm__ ("__ppoll_chk");
+
+int checked_poll (struct pollfd *items, nfds_t count, int ms, size_t room)
+{
+    if (count > room / sizeof *items)
+        abort ();
+    return poll (items, count, ms);
+}
+
+int checked_ppoll (struct pollfd *items, nfds_t count, const struct timespec *timeout,
+                   const sigset_t *mask, size_t room)
+{
+    if (count > room / sizeof *items)
+        abort ();
+    return ppoll (items, count, timeout, mask);
+}
+
 int pthread_cond_timedwait (pthread_cond_t *restrict condition, pthread_mutex_t *restrict lock,
                             const struct timespec *restrict due)
 {

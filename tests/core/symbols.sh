@@ -14,7 +14,7 @@ work=$(mktemp -d "${TMPDIR:-/tmp}/cartwheel-symbols.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 failed=0
 
-added_by_compilers='^(__stack_chk_fail|__popcount[sd]i2|_GLOBAL_OFFSET_TABLE_|__[a-z_]+_chk|__gcov_.*|__llvm_.*|__(asan|ubsan|tsan|sanitizer|lsan|sancov)_.*)$'
+added_by_compilers='^(__stack_chk_fail|__popcount[sd]i2|_GLOBAL_OFFSET_TABLE_|__gcov_.*|__llvm_.*|__(asan|ubsan|tsan|sanitizer|lsan|sancov)_.*)$'
 
 # One section of symbols.allow as an extended regular expression. A * matches any ending.
 s_allowed () {
@@ -29,8 +29,9 @@ s_needed () {
 }
 
 # Prints the names on standard input that the section does not allow. The file $2 allows more names.
+# A fortified call, such as __read_chk, counts as its plain one.
 s_refused () {
-    grep -Ev "$added_by_compilers" | grep -Evx "$(s_allowed "$1")" | grep -Fvx -f "$2" || true
+    grep -Ev "$added_by_compilers" | sed -E 's/^__([a-z_]+)_chk$/\1/' | grep -Evx "$(s_allowed "$1")" | grep -Fvx -f "$2" || true
 }
 
 s_prove () {
@@ -45,7 +46,7 @@ s_prove () {
         echo "FAIL: $name/ may not call:"
         while read -r symbol; do
             echo "  $symbol, in $(nm --print-file-name --undefined-only "$library" |
-                awk -F '[: ]' -v symbol="$symbol" '$NF == symbol { print $2 }' | sort -u | paste -sd ' ')"
+                awk -F '[: ]' -v symbol="$symbol" '$NF == symbol || $NF == "__" symbol "_chk" { print $2 }' | sort -u | paste -sd ' ')"
         done <<<"$refused"
         failed=1
     else
@@ -71,7 +72,7 @@ s_prove_constant () {
 # The proof must be able to fail: names that a role must never call are put in front of it.
 s_prove_the_proof () {
     local name
-    for name in zmq_send zmsg_new db_create pthread_create clock_gettime time open read mmap socket getenv rand getrandom printf usleep bdb_open; do
+    for name in zmq_send zmsg_new db_create pthread_create clock_gettime time open read mmap socket getenv rand getrandom printf usleep bdb_open __read_chk; do
         if [ -z "$(echo "$name" | s_refused core /dev/null)" ]; then
             echo "FAIL: symbols.allow lets core/ call $name"
             failed=1

@@ -150,7 +150,15 @@ ssize_t pread (int descriptor, void *data, size_t size, off_t offset)
 }
 ssize_t pread64 (int, void *, size_t, off_t) __attribute__ ((alias ("pread")));
 
-/*  The name of pread under _FORTIFY_SOURCE, which is Ubuntu's default. */
+/*  The names of read and pread under _FORTIFY_SOURCE. */
+ssize_t __read_chk (int descriptor, void *data, size_t size, size_t room);
+ssize_t __read_chk (int descriptor, void *data, size_t size, size_t room)
+{
+    if (size > room)
+        abort ();
+    return read (descriptor, data, size);
+}
+
 ssize_t __pread_chk (int descriptor, void *data, size_t size, off_t offset, size_t room);
 ssize_t __pread_chk (int descriptor, void *data, size_t size, off_t offset, size_t room)
 {
@@ -158,6 +166,7 @@ ssize_t __pread_chk (int descriptor, void *data, size_t size, off_t offset, size
         abort ();
     return pread (descriptor, data, size, offset);
 }
+ssize_t __pread64_chk (int, void *, size_t, off_t, size_t) __attribute__ ((alias ("__pread_chk")));
 
 /*  It fails with `pread` too: a sector that cannot be read is not in the page cache. */
 ssize_t preadv2 (int descriptor, const struct iovec *parts, int count, off_t offset, int flags)

@@ -396,13 +396,20 @@ int openat (int directory, const char *path, int flags, ...)
 int open64 (const char *, int, ...) __attribute__ ((alias ("open")));
 int openat64 (int, const char *, int, ...) __attribute__ ((alias ("openat")));
 
-/*  The name of open under _FORTIFY_SOURCE. */
+/*  The names of open and openat under _FORTIFY_SOURCE. */
 int __open_2 (const char *path, int flags);
 int __open_2 (const char *path, int flags)
 {
     return open (path, flags);
 }
 int __open64_2 (const char *, int) __attribute__ ((alias ("__open_2")));
+
+int __openat_2 (int directory, const char *path, int flags);
+int __openat_2 (int directory, const char *path, int flags)
+{
+    return openat (directory, path, flags);
+}
+int __openat64_2 (int, const char *, int) __attribute__ ((alias ("__openat_2")));
 
 int creat (const char *path, mode_t mode)
 {

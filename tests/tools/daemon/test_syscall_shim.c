@@ -17,7 +17,8 @@
 
 typedef enum { BY_PPOLL, BY_POLL, BY_EPOLL, BY_POLL_CHK, BY_PPOLL_CHK, BY_COUNT } wait_t;
 
-/*  The functions that _FORTIFY_SOURCE calls for poll and ppoll. */
+/*  The functions that _FORTIFY_SOURCE calls for read, poll and ppoll. */
+ssize_t checked_read (int file, void *data, size_t size, size_t room) __asm__ ("__read_chk");
 int checked_poll (struct pollfd *items, nfds_t count, int timeout_ms,
                   size_t size) __asm__ ("__poll_chk");
 int checked_ppoll (struct pollfd *items, nfds_t count, const struct timespec *timeout,
@@ -103,6 +104,16 @@ Test (syscall_shim, a_signal_passes_between_all_ways_to_wait)
             cr_assert_eq (s_take (file), 1);
             close (file);
         }
+}
+
+Test (syscall_shim, a_checked_read_takes_a_held_signal)
+{
+    int file = s_eventfd ();
+    uint64_t signals = 0;
+    cr_assert_eq (s_ppoll (file, 0), 0);
+    cr_assert (s_signal (file) && !s_kernel_has_signal (file));
+    cr_assert_eq (checked_read (file, &signals, sizeof signals, sizeof signals), sizeof signals);
+    cr_assert_eq (signals, 1);
 }
 
 Test (syscall_shim, a_checked_poll_refuses_too_many_items, .signal = SIGABRT)
