@@ -58,7 +58,7 @@ static link_t s_connect (int listener, const char *mechanism)
 {
     link_t link = s_accept (listener);
     uint8_t greeting[ZMTP_GREETING_BYTES] = {0xff, [9] = 0x7f, 3};
-    memcpy (greeting + 12, mechanism, strlen (mechanism));
+    memcpy (greeting + 12, mechanism, strlen (mechanism) + 1);
     s_feed (link, greeting, sizeof greeting);
     cr_assert_eq (*mechanism == 'C' ? FEED (link, "\4\1H\4\1I") : FEED (link, "\4\1R"), 1);
     return link;
