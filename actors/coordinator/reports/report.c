@@ -585,8 +585,7 @@ step_t report_reply (coordinator_t *self, operation_t *operation, uint64_t now_u
         GIVE (stats, &stats, started, self->started_us / 1000);
         GIVE (stats, &stats, spreads,
               statistics_durations (&self->statistics, STATISTICS_EVENT_HISTOGRAMS));
-        if (self->ring == NULL)
-            GIVE (stats, &stats, no_cluster, true);
+        GIVE (stats, &stats, no_cluster, self->ring == NULL);
         effects_publish (effects, "stats", &stats_schema, &stats);
         codec_clear (&stats_schema, &stats);
     } else if (operation->op == OP_STATUS)
