@@ -168,7 +168,7 @@ static void s_other_threads (cw_client_t **client_p, const char *)
     int fd = cw_fd (*client_p);
     s_start (&put);
     pthread_join (stage_spawn (s_await_key, *client_p), nullptr);
-    EXPECT (stage_is_readable (fd, STAGE_TIMEOUT_MS / 2), "the loop hears of the ended call");
+    EXPECT (stage_is_readable (fd, STAGE_TIMEOUT_MS / 2), "cw_fd is readable after the call");
     s_await (&put, CW_OK);
     pthread_t thread = stage_spawn (s_start_late, &get);
     while (!stage_is_readable (fd, -1) || (s_process (*client_p), get.ends == 0))
