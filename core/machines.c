@@ -33,10 +33,18 @@ static bool s_is_loopback (bytes_t machine)
            (!endpoint_parse (text, &endpoint) && endpoint_is_loopback (&endpoint));
 }
 
-bool machines_are_apart (const member_t *one, const member_t *other)
+bool machines_are_several (const member_list_t *members)
 {
-    bytes_t first = machines_of (one), second = machines_of (other);
-    return !bytes_equal (first, second) && !(s_is_loopback (first) && s_is_loopback (second));
+    const member_t *first = NULL;
+    for (size_t i = 0; i < members->count; i++) {
+        if (members->items[i].state > MEMBER_LEAVING)
+            continue;
+        first = first != NULL ? first : &members->items[i];
+        bytes_t one = machines_of (first), other = machines_of (&members->items[i]);
+        if (!bytes_equal (one, other) && !(s_is_loopback (one) && s_is_loopback (other)))
+            return true;
+    }
+    return false;
 }
 
 bytes_t machines_node_name (const member_t *row)

@@ -20,9 +20,9 @@ bytes_t machines_of (const member_t *row);
 /*  A hash of that name and the region, never 0. Two regions may use the same addresses. */
 uint64_t machines_id (const member_t *row);
 
-/*  Returns true if the members are on two computers. Unlike their ids, this ignores regions, and
- *  takes all names and addresses of loopback for one. */
-bool machines_are_apart (const member_t *one, const member_t *other);
+/*  Returns true if the present members are on more than one computer. Unlike their ids, this
+ *  ignores regions, and takes all names and addresses of loopback for one. */
+bool machines_are_several (const member_list_t *members);
 /*  A view of the name of the node that the member is, or is a shard of. */
 bytes_t machines_node_name (const member_t *row);
 /*  Returns true if an operator's `name` is that of the member, or of its node. If no member has

@@ -6,6 +6,7 @@
 
 #include "core/capabilities.h"
 #include "core/machines.h"
+#include "messages/memory.h"
 #include "actors/gossip/admin_reply.h"
 #include "actors/gossip/hello.h"
 #include "placement.h"
@@ -40,18 +41,15 @@ bool replication_factor_is_unchosen (const gossip_t *self)
     return s_one_copy (self) != ONE_COPY_CHOSEN;
 }
 
+/*  At a start no row is in effect yet, so this takes the newest rows. */
 static bool s_is_one_machine (const cluster_state_t *table)
 {
-    const member_t *first = NULL;
-    for (size_t i = 0; i < table->members_count; i++) {
-        const member_t *row = &table->members[i].newest;
-        if (row->state > MEMBER_LEAVING)
-            continue;
-        first = first != NULL ? first : row;
-        if (machines_are_apart (first, row))
-            return false;
-    }
-    return true;
+    member_list_t rows = {.items = memory_new (table->members_count, sizeof (member_t))};
+    for (; rows.count < table->members_count; rows.count++)
+        rows.items[rows.count] = table->members[rows.count].newest;
+    bool several = machines_are_several (&rows);
+    free (rows.items);
+    return !several;
 }
 
 void replication_factor_note_choice (gossip_t *self)
@@ -169,7 +167,8 @@ void replication_factor_follow (gossip_t *self, effects_t *effects)
         upgrade_use (self, CAPABILITY_REPLICAS);
     if (own == NULL || gossip_has_left (self))
         return;
-    if (s_one_copy (self) == ONE_COPY_DEFAULT && !self->settings.n_by_default)
+    if (replication_one_copy (&known, &self->table.identity) == ONE_COPY_DEFAULT &&
+        !self->settings.n_by_default)
         known.time = 1; /* It loses against each `replicas`, which has no smaller time or n. */
     else if (known.time == 0)
         return;

@@ -46,14 +46,7 @@ void machine_note_write (FILE *out, const status_reply_t *status)
 bool machine_note_are_several (const status_reply_t *status)
 {
     member_list_t rows = node_view_rows (status);
-    const member_t *first = NULL;
-    bool several = false;
-    for (const member_t *row = rows.items; row < rows.items + rows.count; row++) {
-        if (row->state > MEMBER_LEAVING)
-            continue;
-        first = first ? first : row;
-        several |= machines_are_apart (first, row);
-    }
+    bool several = machines_are_several (&rows);
     free (rows.items);
     return several;
 }
