@@ -22,6 +22,7 @@ libtools_a_SOURCES += \
 	%D%/quantity.c %D%/quantity.h \
 	%D%/readiness.c %D%/readiness.h \
 	%D%/region_report.c %D%/region_report.h \
+	%D%/replies.c %D%/replies.h \
 	%D%/service_log.c %D%/service_log.h \
 	%D%/shell_line.c %D%/shell_line.h \
 	%D%/user_report.c %D%/user_report.h \

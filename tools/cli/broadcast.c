@@ -163,31 +163,36 @@ void broadcast_clear (broadcast_t *self)
     self->members = NULL;
 }
 
-/*  A reply is filed under the name that it gives: another node may have the member's address. */
-static json_t *s_call (broadcast_t self, const status_reply_t *view, const char *op,
-                       uint32_t wait_ms)
+static replies_t s_call (broadcast_t self, const status_reply_t *view, const char *op,
+                         uint32_t wait_ms)
 {
     broadcast_update (&self, view, false);
     broadcast_run (&self, op, MIN ((uint32_t) self.options->timeout_ms, wait_ms));
-    json_t *replies = json_object ();
-    for (size_t i = 0; i < self.count; i++) {
-        const callee_t *member = self.members[i];
-        json_t *reply = member->answered ? print_json (member->contact.answer.frame) : NULL;
-        const char *name = json_string_value (json_object_get (reply, "node"));
-        if (name)
-            json_object_set (replies, name, reply);
-        json_decref (reply);
-    }
+    replies_t replies = {0};
+    for (size_t i = 0; i < self.count; i++)
+        if (self.members[i]->answered)
+            replies_take (&replies, &self.members[i]->contact.answer);
     broadcast_clear (&self);
     return replies;
 }
 
-json_t *broadcast (const options_t *options, const status_reply_t *view, const char *op)
+replies_t broadcast (const options_t *options, const status_reply_t *view, const char *op)
 {
     return s_call ((broadcast_t){.options = options}, view, op, BROADCAST_REPORT_MS);
 }
 
-json_t *broadcast_status (const options_t *options, const status_reply_t *view, uint32_t wait_ms)
+replies_t broadcast_status (const options_t *options, const status_reply_t *view, uint32_t wait_ms)
 {
     return s_call ((broadcast_t){.options = options, .detours = true}, view, "status", wait_ms);
+}
+
+json_t *broadcast_as_json (replies_t replies)
+{
+    json_t *map = json_object ();
+    for (size_t i = 0; i < replies.count; i++) {
+        json_t *reply = print_json (replies.items[i].frame);
+        json_object_set_new (map, json_string_value (json_object_get (reply, "node")), reply);
+    }
+    replies_clear (&replies);
+    return map;
 }

@@ -14,6 +14,7 @@
 
 #include "contact.h"
 #include "options.h"
+#include "replies.h"
 
 /*  How long a command waits for a silent member. `timeline` waits for all of --timeout.
  *  tools/backup/feed/member_poll.c and tools/gateways/web/poller.c have time-outs of their own. */
@@ -61,10 +62,12 @@ size_t broadcast_work (broadcast_t *self, const char *op, uint32_t wait_ms, stru
 const cw_client_t *broadcast_refuser (const broadcast_t *self);
 void broadcast_clear (broadcast_t *self);
 
-/*  Sends `op` to all members of `view`, and waits. Returns a new map from names to replies. */
-json_t *broadcast (const options_t *options, const status_reply_t *view, const char *op);
+/*  Sends `op` to all members of `view`, and waits. The caller clears the replies. */
+replies_t broadcast (const options_t *options, const status_reply_t *view, const char *op);
 /*  Works like `broadcast` for `status`, with a detour to each member, so that no other client port
  *  needs to be open. It waits for at most `wait_ms` a try, or --timeout. */
-json_t *broadcast_status (const options_t *options, const status_reply_t *view, uint32_t wait_ms);
+replies_t broadcast_status (const options_t *options, const status_reply_t *view, uint32_t wait_ms);
+/*  Returns a new map from names to replies, for the code that still computes on JSON. */
+json_t *broadcast_as_json (replies_t replies);
 
 #endif

@@ -68,17 +68,13 @@ static bool s_is_parted (const options_t *options, const status_reply_t *view,
 
 /*  Whether each member that answers there can read and write all keys; null if none answers. */
 static json_t *s_serves (const status_reply_t *view, const region_status_t *region,
-                         const json_t *replies)
+                         const replies_t *replies)
 {
     json_t *serves = json_null ();
     for (size_t i = 0; i < view->members.count && !json_is_false (serves); i++) {
-        char *name = print_text (view->members.items[i].name, true);
-        const json_t *reply = json_object_get (replies, name);
+        const answer_t *reply = replies_find (replies, view->members.items[i].name);
         if (reply && bytes_equal (view->members.items[i].region, region->name))
-            serves =
-                json_boolean (json_integer_value (json_object_get (reply, "unreadable")) == 0 &&
-                              json_integer_value (json_object_get (reply, "unwritable")) == 0);
-        free (name);
+            serves = json_boolean (reply->status.unreadable == 0 && reply->status.unwritable == 0);
     }
     return serves;
 }
@@ -107,12 +103,13 @@ static json_t *s_decides (const options_t *options, const status_reply_t *view,
 
 static void s_print_cut (const options_t *options, const status_reply_t *view)
 {
-    json_t *replies = broadcast (options, view, "status"), *regions = json_array ();
+    replies_t replies = broadcast (options, view, "status");
+    json_t *regions = json_array ();
     size_t copies = 0;
     for (size_t i = 0; i < view->regions.count; i++) {
         const region_status_t *region = &view->regions.items[i];
         bool parted = s_is_parted (options, view, region), empty = parted && region->n == 0;
-        json_t *serves = empty ? json_false () : s_serves (view, region, replies);
+        json_t *serves = empty ? json_false () : s_serves (view, region, &replies);
         json_t *decides = s_decides (options, view, region);
         char *name = print_text (region->name, false);
         copies += parted && !empty;
@@ -137,7 +134,7 @@ static void s_print_cut (const options_t *options, const status_reply_t *view)
         puts ("\nRequests with quorum `each` would fail. No data would move or be lost.\nThe "
               "regions would exchange their writes after the cut.");
     json_decref (regions);
-    json_decref (replies);
+    replies_clear (&replies);
 }
 
 command_exit_t plan_region_cut (const options_t *options, cw_client_t *client)

@@ -1,6 +1,7 @@
 /*  room_check.c - see room_check.h. */
 #include "room_check.h"
 
+#include <msgpack.h>
 #include <stdlib.h>
 
 #include "client/answer.h"
@@ -11,37 +12,44 @@
 #define PAGES_FACTOR 1.1
 #define KEY_BYTES 150
 
-static json_t *s_of (const json_t *map, bytes_t name)
+/*  Returns the member's slots after the change. The catalogue keeps `load` as a raw map. */
+static double s_planned_slots (const plan_reply_t *plan, bytes_t name)
 {
-    char *text = print_text (name, true);
-    json_t *value = json_object_get (map, text);
-    free (text);
-    return value;
+    msgpack_unpacked load;
+    msgpack_unpacked_init (&load);
+    double slots = 0;
+    bool is_map = msgpack_unpack_next (&load, (const char *) plan->load.data, plan->load.size,
+                                       NULL) == MSGPACK_UNPACK_SUCCESS &&
+                  load.data.type == MSGPACK_OBJECT_MAP;
+    for (size_t i = 0; is_map && i < load.data.via.map.size; i++) {
+        const msgpack_object_kv *row = &load.data.via.map.ptr[i];
+        if (row->key.type == MSGPACK_OBJECT_STR &&
+            row->val.type == MSGPACK_OBJECT_POSITIVE_INTEGER &&
+            bytes_equal (bytes_view (row->key.via.str.ptr, row->key.via.str.size), name))
+            slots = (double) row->val.via.u64;
+    }
+    msgpack_unpacked_destroy (&load);
+    return slots;
 }
 
-static double s_number (const json_t *map, const char *name)
+static double s_file_bytes (const status_reply_t *status)
 {
-    return json_number_value (json_object_get (map, name));
-}
-
-static double s_file_bytes (const json_t *status)
-{
-    return s_number (status, "bytes") * PAGES_FACTOR + s_number (status, "keys") * KEY_BYTES;
+    return (double) status->bytes * PAGES_FACTOR + (double) status->keys * KEY_BYTES;
 }
 
 /*  Returns a member's own status, or NULL if that lacks `room`. */
-static const json_t *s_report (const json_t *replies, const member_status_t *member)
+static const status_reply_t *s_report (const replies_t *replies, const member_status_t *member)
 {
-    const json_t *status = s_of (replies, member->name);
-    return json_object_get (status, "room") ? status : NULL;
+    const answer_t *reply = replies_find (replies, member->name);
+    return reply && HAS (status_reply, &reply->status, room) ? &reply->status : NULL;
 }
 
-static double s_slot_bytes (const member_status_list_t *members, const json_t *replies)
+static double s_slot_bytes (const member_status_list_t *members, const replies_t *replies)
 {
     double bytes = 0, slots = 0;
     for (size_t i = 0; i < members->count; i++) {
-        const json_t *status = s_report (replies, &members->items[i]);
-        bytes += s_file_bytes (status);
+        const status_reply_t *status = s_report (replies, &members->items[i]);
+        bytes += status ? s_file_bytes (status) : 0;
         slots += status ? (double) members->items[i].slots : 0;
     }
     return slots > 0 ? bytes / slots : 0;
@@ -61,23 +69,24 @@ static char *s_shortage (bytes_t member, double need, double room, size_t count)
     return text;
 }
 
-/*  Returns a sentence about the member that lacks the most space, or NULL if all have enough.
- *  `load` maps names to their numbers of slots after the change. */
-static char *s_judge (const member_status_list_t *members, const json_t *load,
-                      const json_t *replies, size_t *unknown)
+/*  Returns a sentence about the member that lacks the most space, or NULL if all have enough. */
+static char *s_judge (const member_status_list_t *members, const plan_reply_t *plan,
+                      const replies_t *replies, size_t *unknown)
 {
     double slot_bytes = s_slot_bytes (members, replies), worst_need = 0, worst_room = 0;
     bytes_t worst = {0};
     size_t count = 0;
     for (size_t i = 0; i < members->count; i++) {
         const member_status_t *member = &members->items[i];
-        const json_t *status = s_report (replies, member);
-        double slots = json_number_value (s_of (load, member->name));
-        double need = slots * slot_bytes - s_file_bytes (status), room = s_number (status, "room");
+        const status_reply_t *status = s_report (replies, member);
+        double slots = s_planned_slots (plan, member->name);
         if (slots <= (double) member->slots)
             continue;
         *unknown += status == NULL;
-        if (status == NULL || need <= room)
+        if (status == NULL)
+            continue;
+        double need = slots * slot_bytes - s_file_bytes (status), room = (double) status->room;
+        if (need <= room)
             continue;
         count++;
         if (need - room > worst_need - worst_room) {
@@ -89,41 +98,33 @@ static char *s_judge (const member_status_list_t *members, const json_t *load,
     return count > 0 ? s_shortage (worst, worst_need, worst_room, count) : NULL;
 }
 
-/*  Returns the plan for `change`, or for a leave if that is NULL. Returns NULL after an error. */
-static json_t *s_plan (cw_client_t *client, const status_reply_t *view, const request_t *change)
+/*  Asks for the plan of `change`, or of a leave if that is NULL. Returns false after an error. */
+static bool s_plan (answer_t *plan, cw_client_t *client, const status_reply_t *view,
+                    const request_t *change)
 {
-    answer_t answer;
     request_t leave = {0};
     label_t own = {.name = view->node};
     const label_list_t names = {.items = &own, .count = 1};
     GIVE_ADMIN (&leave, leave, names);
-    bool made = answer_ask (&answer, client, "plan", change ? change : &leave) == CW_OK;
-    json_t *plan = made ? print_json (answer.frame) : NULL;
-    answer_clear (&answer);
-    return plan;
+    return answer_ask (plan, client, "plan", change ? change : &leave) == CW_OK;
 }
 
 char *room_check_assess (const options_t *options, cw_client_t *client, const request_t *change,
                          size_t *unknown)
 {
-    answer_t answer;
+    answer_t view, plan = {0};
     char *shortage = NULL;
     *unknown = 0;
-    if (command_ask_members (&answer, client) == CW_OK) {
-        json_t *plan = s_plan (client, &answer.status, change);
-        if (s_number (plan, "moves") > 0) {
-            json_t *replies = broadcast (options, &answer.status, "status");
-            /* The operator may reach this node only under another address than it advertises. */
-            char *name = print_text (answer.status.node, true);
-            json_object_set_new (replies, name, print_json (answer.frame));
-            free (name);
-            shortage =
-                s_judge (&answer.status.members, json_object_get (plan, "load"), replies, unknown);
-            json_decref (replies);
-        }
-        json_decref (plan);
+    if (command_ask_members (&view, client) == CW_OK &&
+        s_plan (&plan, client, &view.status, change) && plan.plan.moves > 0) {
+        replies_t replies = broadcast (options, &view.status, "status");
+        /* The operator may reach this node only under another address than it advertises. */
+        replies_lead (&replies, &view);
+        shortage = s_judge (&view.status.members, &plan.plan, &replies, unknown);
+        replies_clear (&replies);
     }
-    answer_clear (&answer);
+    answer_clear (&plan);
+    answer_clear (&view);
     return shortage;
 }
 

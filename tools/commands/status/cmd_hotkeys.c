@@ -6,7 +6,7 @@
 
 static void s_show (const options_t *options, const status_reply_t *view)
 {
-    json_t *replies = broadcast (options, view, "stats"), *reply;
+    json_t *replies = broadcast_as_json (broadcast (options, view, "stats")), *reply;
     json_t *ranking = key_ranking_merge (replies, KEY_RANKING_COUNT);
     const char *node;
     size_t count = 0;

@@ -231,7 +231,7 @@ static json_t *s_describe (status_reply_t *status, bytes_t reply, const json_t *
 static json_t *s_ask_members (const options_t *options, const status_reply_t *status)
 {
     if (status->regions.count > 1)
-        return broadcast_status (options, status, BROADCAST_REPORT_MS);
+        return broadcast_as_json (broadcast_status (options, status, BROADCAST_REPORT_MS));
     bool probes = options_given (options, "--check") || options_given (options, "--ready");
     if (!catch_up_needs_members (status) && (probes || !HAS (status_reply, status, gateways)))
         return NULL;
@@ -242,7 +242,9 @@ static json_t *s_ask_members (const options_t *options, const status_reply_t *st
         if (status->members.items[i].reachable)
             view.members.items[view.members.count++] = status->members.items[i];
     json_t *replies =
-        view.members.count > 1 ? broadcast_status (options, &view, BROADCAST_BRIEF_MS) : NULL;
+        view.members.count > 1
+            ? broadcast_as_json (broadcast_status (options, &view, BROADCAST_BRIEF_MS))
+            : NULL;
     free (view.members.items);
     return replies;
 }
