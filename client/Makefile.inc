@@ -93,9 +93,12 @@ EXTRA_DIST += \
 	%D%/python/cartwheel/many.py \
 	%D%/python/cartwheel/names.py \
 	%D%/python/cartwheel/nodes.py \
+	%D%/python/cartwheel/order.py \
 	%D%/python/cartwheel/outlier.py \
 	%D%/python/cartwheel/py.typed \
+	%D%/python/cartwheel/ranks.py \
 	%D%/python/cartwheel/reasons.py \
+	%D%/python/cartwheel/reports.py \
 	%D%/python/cartwheel/resolve.py \
 	%D%/python/cartwheel/retry.py \
 	%D%/python/cartwheel/ring.py \
@@ -111,6 +114,7 @@ EXTRA_DIST += \
 	%D%/python/examples/cart.py \
 	%D%/python/examples/cart_fields.py \
 	%D%/python/examples/lock.py \
+	%D%/python/examples/sales_ranks.py \
 	%D%/python/examples/session.py \
 	%D%/python/examples/stock.py \
 	%D%/python/examples/user_name.py \

@@ -17,7 +17,8 @@ from .calls import CartwheelError, Field, Reply, Times
 from .client import Client
 from .lock import AsyncKeyLock, KeyLock
 from .nodes import Traffic
+from .reports import CallReport
 
 __version__ = "0.15.0"
-__all__ = ["Add", "AsyncClient", "AsyncKeyLock", "CartwheelError", "Change", "Client", "Delete", "Field",
-           "Get", "KeyLock", "Put", "Reply", "Times", "Traffic"]
+__all__ = ["Add", "AsyncClient", "AsyncKeyLock", "CallReport", "CartwheelError", "Change", "Client", "Delete",
+           "Field", "Get", "KeyLock", "Put", "Reply", "Times", "Traffic"]

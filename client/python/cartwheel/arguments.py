@@ -3,6 +3,7 @@
 An invalid argument raises a TypeError or a ValueError that names it, and says what to write."""
 from __future__ import annotations
 
+import json
 import operator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
@@ -29,7 +30,7 @@ _FLAG_WORDS = {**dict.fromkeys(("true", "yes", "on", "1"), True),
 def _as_text(value: object) -> str:
     """Says how to make text of a value."""
     if isinstance(value, (dict, list, tuple, bool)):
-        return "write json.dumps(...)"
+        return "call `set_json`, or write json.dumps(...)"
     if hasattr(value, "__await__"):
         return "await it, or write a function without `async`"
     return 'write "" for an empty one' if value is None else "write str(...)"
@@ -43,6 +44,14 @@ def to_bytes(value: Bytes, name: str = "value") -> bytes:
         raise TypeError("%s: bytes or str are wanted, not %s; %s" % (name, type(value).__name__, _as_text(value))) from None
     except UnicodeEncodeError as error:
         raise ValueError("%s: %s" % (name, error)) from None
+
+
+def to_json(value: object) -> bytes:
+    """Refuses NaN and infinity, which other languages cannot read."""
+    try:
+        return json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode()
+    except (TypeError, ValueError) as error:
+        raise (TypeError if isinstance(error, TypeError) else ValueError)("value: it has no JSON form: %s" % error) from None
 
 
 def _opaque(value: Optional[bytes], name: str) -> Optional[bytes]:
@@ -74,6 +83,13 @@ def _needed(value: int, name: str) -> Optional[int]:
     if value is None:
         raise TypeError("%s: a whole number is wanted, not None" % name)
     return _number(value, name)
+
+
+def top_count(n: int) -> int:
+    count = _needed(n, "n") or 0
+    if count < 0:
+        raise ValueError("n: 0 or more is wanted, not %d" % count)
+    return count
 
 
 def _not_a_duration(value: object, name: str, unit: str) -> TypeError:

@@ -9,14 +9,15 @@ from typing import Any, Callable, ClassVar, FrozenSet, Iterable, List, Optional,
 
 import zmq
 
-from . import cluster, short, sums, tokens
-from .arguments import Add, Bytes, Delete, Get, Put, Quorum, Request, Resolve, Seconds, checked, flag, resolver, seconds
+from . import cluster, ranks, short, sums, tokens
+from .arguments import Add, Bytes, Delete, Get, Put, Quorum, Request, Resolve, Seconds, checked, flag, resolver, seconds, to_bytes, top_count
 from .atomic import change
 from .calls import CartwheelError, Merge, Reply, Steps, T, about_key, ask
 from .engine import Engine
 from .fields import remove_names
 from .link import Link, Map, Own
 from .nodes import Nodes, Traffic
+from .reports import Hook, Reporter
 from .resolve import resolved
 
 TIMEOUT = 2.0
@@ -29,8 +30,10 @@ def request_of(request: Request) -> Map:
 
 
 def finish(request: Request, end: Union[Reply, CartwheelError]) -> Union[Reply, CartwheelError]:
-    """Applies `sum` and `resolve` to the outcome of a request in a batch."""
-    if not (isinstance(request, Get) and (request.sum or request.resolve) and isinstance(end, Reply)):
+    """Makes the result of a request in a batch from its outcome, and applies `sum` and `resolve`."""
+    if isinstance(end, CartwheelError):
+        return end._as_result()
+    if not (isinstance(request, Get) and (request.sum or request.resolve)):
         return end
     return resolved(request, sums.summed(end) if flag(request.sum, "sum") else end)
 
@@ -119,6 +122,12 @@ class Base:
         self._nodes = self._engine.nodes
         self._nodes.spreads_later = spreads_later
 
+    def _report_to(self, hook: Optional[Hook], kind: type) -> None:
+        self._reporter = None if hook is None else Reporter(hook)
+        if self._reporter:
+            self._reporter.wrap_calls(self, kind)
+            self._engine.reports = True
+
     @property
     def traffic(self) -> Traffic:
         """The current counters: `requests`, `resends` and `failovers`.
@@ -173,6 +182,12 @@ class Base:
 
     def _exists(self, get: Get, timeout: Optional[Seconds]) -> Steps[bool]:
         return self._begin(short.exists, get.request(), timeout)
+
+    def _top(self, get: Get, n: int, timeout: Optional[Seconds]) -> Steps[List[Tuple[bytes, float]]]:
+        return ranks.top(self._nodes, get.request(), top_count(n), self._seconds(timeout), time.monotonic())
+
+    def _rank(self, get: Get, name: Bytes, timeout: Optional[Seconds]) -> Steps[Optional[int]]:
+        return ranks.rank(self._nodes, get.request(), to_bytes(name, "name"), self._seconds(timeout), time.monotonic())
 
     def _remove(self, get: Get, delete: Delete, timeout: Optional[Seconds]) -> Steps[bool]:
         return short.remove(self._nodes, get.request(), delete.request(), self._seconds(timeout), time.monotonic())

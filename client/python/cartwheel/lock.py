@@ -11,15 +11,17 @@ own, so a wait holds no turn. KeyLock and AsyncKeyLock differ only in how they r
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import logging
 import os
 import random
 import time
-from typing import Awaitable, Callable, Generator, Generic, Optional, Set, Union
+from typing import Awaitable, Callable, ContextManager, Generator, Generic, Optional, Set, Union
 
 from .arguments import Bytes, Delete, Get, Put, Seconds, Ttl, lock_ttl, lock_wait, to_bytes
 from .atomic import PAUSE, PAUSE_MAX
 from .calls import CartwheelError, Reply, T
+from .reports import Reporter, Tally
 
 UNSETTLED = ("changed", "unknown")  # A decided get says what has become of the lock.
 TRANSIENT = ("unavailable", "timeout", "overloaded", "read_only", "no_node")
@@ -50,20 +52,31 @@ class _Lease(Generic[T]):
     """The state and the rules of a lock."""
 
     def __init__(self, call: Callable[[Step], T], name: Bytes, ttl: int, wait: Seconds, timeout: float,
-                 is_closed: Callable[[], bool]) -> None:
+                 is_closed: Callable[[], bool], reporter: Optional[Reporter] = None) -> None:
         self.name = to_bytes(name, "name")
         self.revision = 0  # the fencing token
-        self._call, self._timeout, self._is_closed = call, timeout, is_closed
+        self._call, self._timeout, self._is_closed, self._reporter = call, timeout, is_closed, reporter
         self._ttl, self._wait = ttl, lock_wait(wait)
         self._token = b""  # empty outside the `with`
         self._tag = b""    # the key's last known one
         self._end = 0.0    # by time.monotonic. Until then, a key that has the token keeps it.
+        self._released = "ok"  # the status of the last release
         self._stored = self._lost = False  # The key may have the token; another write has ended the lock.
+
+    def _reported(self, op: str) -> ContextManager[Optional[Tally]]:
+        return self._reporter.call(op, self.name) if self._reporter else contextlib.nullcontext()
 
     def _enter(self) -> None:
         if self._token:
             raise RuntimeError("this lock is in use; call `client.lock` for each `with`")
         self._token, self._stored, self._lost = os.urandom(16).hex().encode(), False, False
+
+    def _leave(self, tally: Optional[Tally], raises: bool) -> None:
+        """Tells how the release has ended. An exception of the body goes before the loss of the lock."""
+        if tally:
+            tally.status = "lock_lost" if self._lost else self._released
+        if self._lost and raises:
+            raise self._loss()
 
     def _take(self, seen: Reply) -> bool:
         """Returns whether a decided get has the token, and then notes its tag."""
@@ -127,7 +140,7 @@ class _Lease(Generic[T]):
     def _release(self) -> Rule:
         """Sets `_lost`. A delete on the tag of a put in doubt also keeps that put from being stored later."""
         retries, expired = _Retries(self._timeout, self._timeout, self._is_closed), time.monotonic() >= self._end
-        deleted = False  # perhaps
+        deleted, self._released = False, "ok"  # `deleted`: perhaps
         try:
             while self._stored and not self._lost:
                 error = yield Delete(self.name, if_unchanged=self._tag)
@@ -141,7 +154,7 @@ class _Lease(Generic[T]):
                         return
                 yield retries.pause(error)
         except CartwheelError as failure:
-            self._lost = expired
+            self._lost, self._released = expired, failure.status
             logging.getLogger("cartwheel").warning("the lock %r was not released, and ends with its ttl: %s",
                                                    self.name.decode(errors="replace"), failure)
         finally:
@@ -153,21 +166,23 @@ class KeyLock(_Lease[Reply]):
 
     def extend(self, ttl: Optional[Ttl] = None) -> None:
         """Makes the lock end `ttl` from now; the default is its first `ttl`. Raises `lock_lost` if it has ended."""
-        self._run(self._extend(ttl))
+        with self._reported("extend"):
+            self._run(self._extend(ttl))
 
     def __enter__(self) -> KeyLock:
         self._enter()
-        try:
-            self._run(self._acquire())
-        except BaseException:
-            self._run(self._release())
-            raise
+        with self._reported("lock"):
+            try:
+                self._run(self._acquire())
+            except BaseException:
+                self._run(self._release())
+                raise
         return self
 
     def __exit__(self, kind: object, *why: object) -> None:
-        self._run(self._release())
-        if self._lost and kind is None:
-            raise self._loss()
+        with self._reported("unlock") as tally:
+            self._run(self._release())
+            self._leave(tally, raises=kind is None)
 
     def _run(self, rule: Rule) -> None:
         outcome: Optional[Outcome] = None
@@ -186,21 +201,23 @@ class AsyncKeyLock(_Lease[Awaitable[Reply]]):
 
     async def extend(self, ttl: Optional[Ttl] = None) -> None:
         """As `KeyLock.extend`."""
-        await self._run(self._extend(ttl))
+        with self._reported("extend"):
+            await self._run(self._extend(ttl))
 
     async def __aenter__(self) -> AsyncKeyLock:
         self._enter()
-        try:
-            await self._run(self._acquire())
-        except BaseException:
-            await self._release_shielded()
-            raise
+        with self._reported("lock"):
+            try:
+                await self._run(self._acquire())
+            except BaseException:
+                await self._release_shielded()
+                raise
         return self
 
     async def __aexit__(self, kind: object, *why: object) -> None:
-        await self._release_shielded()
-        if self._lost and kind is None:
-            raise self._loss()
+        with self._reported("unlock") as tally:
+            await self._release_shielded()
+            self._leave(tally, raises=kind is None)
 
     async def _release_shielded(self) -> None:
         task = asyncio.ensure_future(self._run(self._release()))

@@ -7,6 +7,7 @@ healthy home of its key. No call waits for the ring, or for a new connection to 
 from __future__ import annotations
 
 import logging
+import math
 import random
 import time
 from dataclasses import dataclass
@@ -42,10 +43,21 @@ class Traffic:
     failovers: int = 0  # switches to another node
 
 
+class Tries:
+    """The tries of a call that is reported (reports.py), and the endpoint of the one that decided it."""
+    count = 0
+    node: Optional[str] = None
+
+    def add(self, link: Link, count: int = 1) -> None:
+        self.node, self.count = link.endpoint, self.count + count
+
+
 class Running:
     """What the requests of one call share."""
     concurrent = False  # The call is one of many, so it is retried if all nodes shed it.
     waited = 0.0  # seconds that do not count against its time-out
+    tries: Optional[Tries] = None
+    unblocked = -math.inf  # when the earlier calls on its key ended
     silent: Tuple[Link, ...] = ()  # the nodes that it has left for their silence
     standby: Optional[Link] = None  # that has served it, and gets its next request too
 

@@ -1,7 +1,7 @@
 """turns.py - how many calls are in flight, and which waiting call is next. It reads no clock.
 
 The window has the rules of client/dispatch/window.h. Behind a standing backlog, each call would be late. So
-the newest call then goes first, unless it would pass a call on its key, and one of the two writes.
+the newest call then goes first. A call comes here only when order.py lets it begin.
 
 The C client holds a write back while its socket is full. ZeroMQ's queue hides that state, and a write
 would expire in it. So large writes have a window of their own, which begins small, like TCP's slow start.
@@ -12,8 +12,8 @@ nodes' queues. So the window of such a *prompt* client stays near its use, and s
 from __future__ import annotations
 
 import math
-from collections import Counter, OrderedDict
-from typing import Collection, Dict, Generic, Hashable, NamedTuple, Optional, TypeVar
+from collections import OrderedDict
+from typing import Collection, Generic, Hashable, TypeVar
 
 IN_FLIGHT = 256      # limit of the places in flight; other calls wait in a queue
 PLACE_BYTES = 16384  # A call takes a place for so many bytes, and one at least.
@@ -37,12 +37,6 @@ def places(count: int, size: int) -> int:
     return count if size < count * PLACE_BYTES else size // PLACE_BYTES
 
 
-class Waiter(NamedTuple):
-    since: float
-    key: bytes
-    writes: bool
-
-
 class Turns(Generic[C]):
     def __init__(self) -> None:
         self.window = float(IN_FLIGHT)
@@ -51,9 +45,7 @@ class Turns(Generic[C]):
         self.progress = -math.inf  # when a try last succeeded, or the window got smaller
         self._shrunk = self.heard = -math.inf
         self._quickest = math.inf  # the time of a large write without a queue
-        self._waiting: "OrderedDict[C, Waiter]" = OrderedDict()
-        self._by_key: Dict[bytes, "OrderedDict[C, None]"] = {}
-        self._writes: "Counter[bytes]" = Counter()  # of the waiting calls, by key
+        self._waiting: "OrderedDict[C, float]" = OrderedDict()  # since when
         self._passes = 0
 
     def __len__(self) -> int:
@@ -61,29 +53,16 @@ class Turns(Generic[C]):
 
     # ---- the queue ----
 
-    def add(self, call: C, waiter: Waiter) -> None:
-        self._waiting[call] = waiter
-        self._by_key.setdefault(waiter.key, OrderedDict())[call] = None
-        if waiter.writes:
-            self._writes[waiter.key] += 1
+    def add(self, call: C, now: float) -> None:
+        self._waiting[call] = now
 
     def remove(self, call: C) -> None:
         """Removes the call, if it waits."""
-        waiter = self._waiting.pop(call, None)
-        if waiter is None:
-            return
-        del self._by_key[waiter.key][call]
-        if waiter.writes:
-            self._writes[waiter.key] -= 1
-        if not self._by_key[waiter.key]:
-            del self._by_key[waiter.key], self._writes[waiter.key]
-
-    def oldest(self) -> Optional[C]:
-        return next(iter(self._waiting), None)
+        self._waiting.pop(call, None)
 
     def since(self) -> float:
         """Returns since when the oldest call waits; infinity if none does."""
-        return next(iter(self._waiting.values())).since if self._waiting else math.inf
+        return next(iter(self._waiting.values()), math.inf)
 
     def stands(self, now: float) -> bool:
         """Whether there is a standing backlog."""
@@ -91,16 +70,9 @@ class Turns(Generic[C]):
 
     def pop(self, now: float) -> C:
         """Removes and returns the next call. There must be one."""
-        call = next(iter(self._waiting))
-        if self.stands(now) and now <= self.heard + QUIET:
-            self._passes += 1
-            if self._passes % OLDEST_SHARE:
-                call = next(reversed(self._waiting))
-                key = self._waiting[call].key
-                if self._writes[key]:
-                    call = next(iter(self._by_key[key]))
-        self.remove(call)
-        return call
+        passes = self.stands(now) and now <= self.heard + QUIET
+        self._passes += passes
+        return self._waiting.popitem(last=passes and self._passes % OLDEST_SHARE > 0)[0]
 
     # ---- the window ----
 

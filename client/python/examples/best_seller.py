@@ -31,7 +31,6 @@ if __name__ == "__main__":
         sell(kiosk, key, "Emma", 4)
         sell(shop, key, "Dracula", -1)  # a return
 
-        counts = shop.get(key, fields=True).counts
-        for book in sorted(counts, key=lambda book: -counts[book]):
-            print(counts[book], book.decode())
+        for book, copies in shop.top(key, 10):
+            print(copies, book.decode())
         shop.remove(key)  # a reset: a sale at the same moment would stay

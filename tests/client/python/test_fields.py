@@ -22,9 +22,9 @@ def having(**values):
 class Fields(unittest.TestCase):
     def test_a_mapping_needs_no_owner_unless_it_would_hide_their_values(self):
         no_owner = refusal("unavailable", absence="no_owner", siblings=True)
-        self.assertEqual(run(fields.write_mapping, GET, PUT, {"a": "1"}, replies=[no_owner, STORED]).status, "ok")
+        self.assertEqual(run(fields.write_mapping, GET, PUT, {b"a": "1"}, replies=[no_owner, STORED]).status, "ok")
         for get, reply in (Get("k", resolve="newest"), no_owner), (GET, {**no_owner, "siblings": False}):
-            self.assertEqual(run(fields.write_mapping, get, PUT, {"a": "1"}, replies=[reply]).status, "unavailable")
+            self.assertEqual(run(fields.write_mapping, get, PUT, {b"a": "1"}, replies=[reply]).status, "unavailable")
 
     def test_names(self):
         self.assertEqual(fields.names_of(["a", b"a", "b" * 255], "names"), [b"a", b"b" * 255])
@@ -38,11 +38,11 @@ class Fields(unittest.TestCase):
                 (4096, [STORED], [4096], "ok"), (4098, 2 * [STORED], [4096, 2], "ok"), (5, [oversized, STORED, STORED], [5, 3, 2], "ok"),
                 (2, 2 * [oversized], [2, 0], "too_large"), (5, [refusal("too_large")], [5], "too_large"),
                 (5, [refusal("unavailable")], [5], "unavailable")):
-            done = run(fields.write_set, PUT, map(str, range(count)), replies=replies)
+            done = run(fields.write_set, PUT, [b"%d" % number for number in range(count)], replies=replies)
             self.assertEqual(([len(one or ()) for one in done.sent("changes")], done.status), (sizes, status))
 
     def test_a_mapping_replaces_what_was_read(self):
-        done = run(fields.write_mapping, GET, PUT, {"a": "1", "b": "2"}, replies=[found(), STORED])
+        done = run(fields.write_mapping, GET, PUT, fields.entries_of({"a": "1", "b": "2"}), replies=[found(), STORED])
         self.assertEqual((done.sent("context")[1], done.sent("changes")[1][1]), (b"read", {"op": "put", "field": b"b", "value": b"2", "ttl": 5}))
 
     def test_a_mapping_has_one_value_for_each_name(self):

@@ -6,6 +6,7 @@ ZeroMQ contexts. What all languages have in common is in test_clients.py.
 import asyncio
 import concurrent.futures
 import gc
+import logging
 import multiprocessing
 import os
 import pickle
@@ -15,6 +16,7 @@ import subprocess
 import sys
 import threading
 import time
+import traceback
 import unittest
 import uuid
 from unittest import mock
@@ -311,6 +313,60 @@ class Python(harness.Case):
         keys = "truth/empty", "truth/zero", "truth/gone", "truth/never"
         for replies in map(client.get, keys), client.many(map(Get, keys)), (client.get(key, decided=True) for key in keys):
             self.assertEqual([(type(one), bool(one)) for one in replies], [(cartwheel.Reply, there) for there in (True, True, False, False)])
+
+    def test_the_truth_of_a_failed_call_of_many_raises_its_error(self):
+        async def run():
+            async with AsyncClient(self.node.client_endpoint, timeout=10) as client:
+                return await client.many(batch)
+
+        def throw(error):
+            raise error
+        batch = [Get("none"), Put("refused", "v", w=7)]
+        for results in self.connect().many(batch), asyncio.run(run()):
+            for some in results, results, pickle.loads(pickle.dumps(results)):
+                with self.assertRaisesRegex(CartwheelError, "^bad_request") as caught:
+                    any(some)
+                self.assertTrue(caught.exception)
+            wrapped = RuntimeError()
+            wrapped.__cause__ = failed = results[1]
+            self.assertIn("bad_request", "".join(traceback.format_exception(wrapped)))
+            with self.assertLogs("shop"):
+                logging.getLogger("shop").error("not stored", exc_info=failed)
+            with concurrent.futures.ThreadPoolExecutor(1) as pool:
+                self.assertIs(pool.submit(throw, failed).exception(), failed)
+            self.assertTrue(failed)
+
+    def test_a_loop_that_is_busy_before_the_first_connection_costs_no_call_its_time(self):
+        async def compute():
+            skipped.append(30)
+
+        async def run(*endpoints):
+            async with AsyncClient(*endpoints, timeout=20) as client:
+                return await asyncio.gather(*(client.put("busy/%d" % number, "v") for number in range(400)), compute(), return_exceptions=True)
+        skipped, clock = [], time.monotonic
+        with mock.patch("time.monotonic", lambda: clock() + sum(skipped)):
+            for dead in [], harness.free_endpoints(1):
+                self.assertEqual([one for one in asyncio.run(run(*dead, self.node.client_endpoint)) if isinstance(one, Exception)], [])
+
+    def test_an_object_is_stored_as_json_and_a_set_explains_itself(self):
+        async def run():
+            async with AsyncClient(self.node.client_endpoint, timeout=10) as other:
+                return await other.set_json("json", user, field="copy", explain=True)
+        client, user = self.connect(), {"name": "Zo\u00eb", "cart": [1, None]}
+        self.assertIsNone(client.set("json", "old").explain)
+        for done in client.set("json", "older", explain=True), client.set_json("json", user, ttl=60, explain=True), asyncio.run(run()):
+            self.assertEqual({one["result"] for one in done.explain}, {"stored"})
+        self.assertEqual([client.get("json").json(), client.get("json", field="copy").json()], [user] * 2)
+        self.assertIsNotNone(client.get("json", times=True).times[0].ends)
+        self.assertRaisesRegex(TypeError, "^value: it has no JSON form", client.set_json, "json", {1})
+        self.assertRaisesRegex(ValueError, "^value: it has no JSON form", client.set_json, "json", float("nan"))
+
+    def test_a_reply_says_whether_the_owners_are_catching_up(self):
+        def calls(client):
+            return [one.catching_up for one in (client.get("k"), client.set("k", "v"), client.update("k", lambda _: "v", atomic=True),
+                                                client.write("k", [cartwheel.Change.put("v")]), *client.many([Get("k")]))]
+        for said in False, True:
+            self.assertEqual(self.beside([{"catching_up": True} if said else "ok"], 10, calls), [said] * 5)
 
     def test_many_large_values(self):
         client = self.connect()

@@ -185,8 +185,8 @@ class Threads(harness.Case):
             def checked(caller):
                 before = self._callers[:self._callers.index(caller)]
                 if all(one.thread != caller.thread for one in before) and not has_mutex:  # A nested call may pass.
-                    passed.extend((keys, one.keys) for one in before if keys is None or one.keys is None or
-                                  any(key in one.keys and (writes or one.keys[key]) for key, writes in keys.items()))
+                    passed.extend((keys, one.claims) for one in before if keys is None or one.claims is None or
+                                  any(key in one.claims and {mode, one.claims[key]} != {"read"} for key, mode in keys.items()))
                 return work(caller)
             has_mutex = self._mutex._is_owned()
             return run(self, keys, checked, timeout)

@@ -8,15 +8,14 @@ from collections import deque
 import cartwheel
 import scripted
 from cartwheel.calls import about_key
-from cartwheel.turns import Turns, Waiter
+from cartwheel.turns import Turns
 
 
 def order(calls, now):
-    """A call is named by its key, and writes if that is in upper case."""
     turns = Turns()
     turns.take("ok", now, now + 1, now, 1)
     for call in calls:
-        turns.add(call, Waiter(0, call[0].lower().encode(), call[0].isupper()))
+        turns.add(call, 0)
     return [turns.pop(now) for _ in calls]
 
 
@@ -28,11 +27,11 @@ def share_in_a_burst(prompt, capacity):
     for tick in range(8 * capacity):
         now, starts = tick / capacity, range(3 * tick, 3 * tick + 3) if tick >= 2 * capacity else [tick // 2] * (tick % 2)
         for number in starts:
-            clients[number % 8].add((now, number), Waiter(now, b"%d" % number, False))
+            clients[number % 8].add((now, number), now)
         for index, turns in enumerate(clients):
             turns.prompt = prompt
             while turns.since() + 1 < now:
-                turns.remove(turns.oldest())
+                turns.remove(next(iter(turns._waiting)))
             while turns and turns.has_room(flying[index], ()):
                 queue.append((index, turns.pop(now)[0], now))
                 flying[index] += 1
@@ -48,10 +47,6 @@ class Queue(unittest.TestCase):
     def test_calls_keep_their_order_until_a_backlog_stands(self):
         self.assertEqual(order("abc", 0.2), list("abc"))
         self.assertEqual(order("abcdefghij", 0.3), list("jihgfedacb"))
-
-    def test_on_one_key_only_reads_pass_each_other(self):
-        self.assertEqual(order(["a1", "a2", "a3"], 1), ["a3", "a2", "a1"])
-        self.assertEqual(order(["b", "a1", "A2", "A3", "a4"], 1), ["a1", "A2", "A3", "a4", "b"])
 
     def test_only_the_option_fails_a_call_for_waiting(self):
         unused = self.enterContext(socket.socket())
@@ -102,7 +97,7 @@ class Window(unittest.TestCase):
             turns = Turns()
             for status, took, uploads in case["ends"]:
                 turns.take(status, 0, 2, took / 1000, uploads * case["bytes"] // 16384, case["bytes"], uploads * [case["bytes"]])
-            turns.add("call", Waiter(10, b"", True))
+            turns.add("call", 10)
             room = next(count for count in range(1000) if not turns.has_room(count * case["bytes"] // 16384, count * [case["bytes"]]))
             self.assertEqual((room, turns.spreads(10 + case["waited"] / 1000)), (case["room"], case["spreads"]), case["name"])
 
@@ -127,7 +122,7 @@ class Window(unittest.TestCase):
 
         async def ends():
             async with cartwheel.AsyncClient("%s:%d" % unused.getsockname(), timeout=600, queue_timeout=0.001) as client:
-                calls = [asyncio.ensure_future(client.set("k", bytes(2**19))) for _ in range(3)]
+                calls = [asyncio.ensure_future(client.set(key, bytes(2**19))) for key in "abc"]
                 await asyncio.wait(calls[2:], timeout=60)
             return [error.status for error in await asyncio.gather(*calls, return_exceptions=True)]
         self.assertEqual(asyncio.run(ends()), ["no_node"] * 2 + ["overloaded"])
