@@ -7,6 +7,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "blocking.h"
 #include "process.h"
 #include "single.h"
 
@@ -27,7 +28,9 @@ static cw_status_t s_run (atomic_t *self, cw_call_t call, cw_call_options_t more
         return call_fail (self->client, CW_TIMEOUT,
                           "the time limit passed before the write was sent; nothing was changed");
     call.options.timeout_ms = (int) (self->hot.deadline_ms - now_ms);
-    return single_run (self->client, call, more, &self->last);
+    cw_status_t status = single_run (self->client, call, more, &self->last);
+    self->hot.deadline_ms += blocking_queued_ms ();
+    return status;
 }
 
 /*  Runs one get and one put. Sets `lost` if another write has come between them. */

@@ -12,6 +12,13 @@ typedef struct {
     char message[CALL_MESSAGE_CHARS];
 } waiter_t;
 
+static thread_local uint64_t s_queued_ms;
+
+uint64_t blocking_queued_ms (void)
+{
+    return s_queued_ms;
+}
+
 static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared)
 {
     (void) job;
@@ -41,6 +48,7 @@ cw_status_t blocking_call (cw_client_t *client, call_t *call)
                               .before_write = call->absence != NULL}};
     loop_add (&task, &job);
     loop_run (client, &task);
+    s_queued_ms = task.queued_ms;
     process_pause (waiter.outcome.rest_ms);
     call_set_error (client, waiter.outcome.reason, waiter.message);
     return waiter.outcome.status;

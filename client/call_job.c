@@ -43,6 +43,7 @@ static void s_plan_replace (call_job_t *self, const cw_client_t *client, const c
     dispatch_t *job = &self->job.job;
     job->replace = self->replace = memory_new (1, sizeof *self->replace);
     *self->replace = short_plan_replace (client, call, more);
+    self->replace->is_skippable &= !more->with_result;
     replace_init (self->replace, call, more);
     if (job->timeout_ms == 0) {
         self->replace->shares_time = false;

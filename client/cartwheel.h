@@ -520,7 +520,12 @@ cw_status_t cw_update_atomic (cw_client_t *self, const void *key, size_t key_siz
 /*  Replaces a key's value: reads the key, then puts with the context of that read. A value that
  *  another client writes in between remains as a sibling, so use cw_update for keys with concurrent
  *  writers. After `too_many_siblings` or `unknown` it begins again while time is left. Statuses are
- *  those of a get or a put. After CW_UNKNOWN, call again. */
+ *  those of a get or a put. After CW_UNKNOWN, call again.
+ *
+ *  While a set is in flight, further ones of this client with the same key, field and options wait
+ *  for it, in a thread for 50 ms at most. Only the last of them is sent. The skipped ones end as
+ *  CW_OK or CW_UNKNOWN when it does, and are sent if it is refused. A set with a result, a put_id,
+ *  a floor, `explain`, `keep_ttl` or `if_unchanged` is never skipped. */
 cw_status_t cw_set (cw_client_t *self, const void *key, size_t key_size, const void *value,
                     size_t value_size);
 
@@ -598,6 +603,7 @@ typedef struct {
     bool sum; /* get */
     size_t : 0;
     cw_quorum_t quorum;
+    bool with_result; /* CW_SET of cw_start: it gets a result, and so is never skipped */
 } cw_call_options_t;
 
 /*  Like cw_many. `with` is NULL, or an array with one element for each call. The `size` of the
@@ -618,15 +624,27 @@ typedef void (cw_done_t) (void *argument, cw_call_t *call, const char *error);
 
 /*  Begins a call, and returns without waiting, even for a name lookup. `with` may be NULL. `call`,
  *  `with` and all their bytes are borrowed until `done`; the caller then frees the result. An
- *  invalid call gets its `done` like any other. Open calls have no order, also among those of one
- *  key.
+ *  invalid call gets its `done` like any other. CW_SET may be skipped like cw_set, and so has an
+ *  empty result unless an option rules that out, such as `with_result`.
  *
- *  The call's time-out begins now. While the cluster is busy, calls wait in the client, and those
- *  that are refused as `overloaded` are repeated within their time.
+ *  The calls on one key take effect in the order in which they were started, and before a later
+ *  blocking call or batch. Calls whose order cannot matter overlap: reads, increments without a
+ *  ttl, and writes of different fields. A write that has ended as CW_UNKNOWN may still take effect
+ *  later.
+ *
+ *  The call's time-out begins when the earlier calls on its key let it go. While the cluster is
+ *  busy, calls wait in the client, and those that are refused as `overloaded` are repeated within
+ *  their time.
  *
  *  The child of a fork drops the open calls of its parent: it sends none, and calls no `done`. */
 void cw_start (cw_client_t *self, cw_call_t *call, const cw_call_options_t *with, cw_done_t *done,
                void *argument);
+
+/*  Limits how long a later call waits for the started calls on its key. It then ends as
+ *  CW_OVERLOADED, and is never sent. The default, 0, sets no limit. In any case, once two calls in
+ *  a row on a key have got no answer, those that have waited for their time-out end as
+ *  CW_TIMEOUT. */
+void cw_set_queue_timeout (cw_client_t *self, unsigned timeout_ms);
 
 /*  Returns a descriptor for poll, epoll or an event library. It is readable whenever cw_process has
  *  work, time-outs included, and also if another thread has ended a started call. It stays the same

@@ -8,19 +8,10 @@
 #include "process.h"
 #include "single.h"
 
-#define PREFIX "\xffs" /* as in tools/common/redis_layout.h */
-
 typedef struct {
     cw_result_t result;
     cw_fields_t fields;
 } set_t;
-
-static bytes_t s_member (const cw_field_t *field)
-{
-    bytes_t name = bytes_view (field->name.data, field->name.size);
-    size_t skipped = bytes_begin (name, bytes_text (PREFIX)) ? strlen (PREFIX) : 0;
-    return bytes_view (name.data + skipped, name.size - skipped);
-}
 
 /*  Returns the status of the read that has filled the set: CW_OK only if that has shown fields. */
 static cw_status_t s_judge (cw_client_t *self, cw_status_t status, const set_t *set,
@@ -56,7 +47,8 @@ cw_status_t cw_each_member (cw_client_t *self, const void *key, size_t key_size,
     size_t count = status == CW_OK ? set.fields.count : 0;
     bytes_t *names = memory_new (count, sizeof *names);
     for (size_t i = 0; i < count; i++)
-        names[i] = s_member (&set.fields.items[i]);
+        names[i] = data_member_name (
+            bytes_view (set.fields.items[i].name.data, set.fields.items[i].name.size));
     qsort (names, count, sizeof *names, s_by_name);
     for (size_t i = 0; i < count; i++)
         if ((i == 0 || !bytes_equal (names[i - 1], names[i])) &&
@@ -72,13 +64,13 @@ static key_name_list_t s_spellings (bytes_t member, key_name_t names[2],
                                     uint8_t room[LIMIT_FIELD_BYTES])
 {
     key_name_list_t list = {.items = names};
-    const size_t skipped = sizeof PREFIX - 1;
+    const size_t skipped = sizeof DATA_MEMBER_PREFIX - 1;
     if (member.size > 0 && member.size <= LIMIT_FIELD_BYTES &&
-        !bytes_begin (member, bytes_text (PREFIX)))
+        !bytes_begin (member, bytes_text (DATA_MEMBER_PREFIX)))
         names[list.count++] = (key_name_t){.bytes = member};
     if (member.size > LIMIT_FIELD_BYTES - skipped)
         return list;
-    memcpy (room, PREFIX, skipped);
+    memcpy (room, DATA_MEMBER_PREFIX, skipped);
     if (member.size > 0)
         memcpy (room + skipped, member.data, member.size);
     names[list.count++] = (key_name_t){.bytes = bytes_view (room, skipped + member.size)};

@@ -49,6 +49,8 @@ replace_t short_plan_replace (const cw_client_t *self, const cw_call_t *call,
                          .shares_time = true};
     for (size_t i = 0; i < more->changes_count; i++)
         replace.hot.repeatable &= more->changes[i].op != CW_ADD;
+    replace.is_skippable = call->op == CW_PUT && !call->options.put_id && !more->keep_ttl &&
+                           call->options.floor.size == 0 && !call->options.explain;
     return replace;
 }
 
@@ -56,6 +58,7 @@ cw_status_t short_replace (cw_client_t *self, cw_call_t call, cw_call_options_t 
                            cw_result_t *result)
 {
     replace_t replace = short_plan_replace (self, &call, &more);
+    replace.is_skippable &= !result;
     call.options.context = (cw_bytes_t){0};
     if (narrow)
         replace.names = short_changed_fields (more.changes, more.changes_count);

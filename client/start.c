@@ -23,7 +23,11 @@ static void s_take (void *argument, dispatch_t *job, const dispatch_outcome_t *o
         outcome->status == CW_NOT_FOUND ? data_why_missing (outcome->decoded) : outcome->message;
     self->error = error[0] ? memory_string (error) : NULL;
     self->reason = outcome->reason;
+    /* Whether a set was skipped must not show in its result. */
+    bool has_no_result = self->job.replace && self->job.replace->is_skippable;
     call_job_conclude (&self->job, outcome);
+    if (has_no_result)
+        cw_result_clear (&self->job.call->result);
 }
 
 static void s_finish (loop_task_t *task, bool dropped)

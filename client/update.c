@@ -4,6 +4,7 @@
  *  So the update reads again, and merges while there are siblings. If all writers merge alike, they
  *  reach equal values, which count as one.
  */
+#include "blocking.h"
 #include "process.h"
 #include "single.h"
 
@@ -51,6 +52,7 @@ static prior_verdict_t s_ask (update_t *self, prior_read_t *read, cw_status_t *s
         .field = more->field, .times = more->keep_ttl, .quorum = more->quorum};
     read->best_effort = prior_read_is_best_effort (read->purpose, &call.options, more->keep_ttl);
     *status = single_read_before (self->client, call, get, read, &self->seen);
+    self->hot.deadline_ms += blocking_queued_ms ();
     return prior_read_judge (*read, *status, read->lowered && data_read_got (&self->seen).no_owner);
 }
 
@@ -94,6 +96,7 @@ static cw_status_t s_write (update_t *self, cw_bytes_t merged)
     put.options.context = self->seen.context;
     put.value = (cw_bytes_t){merged.size ? merged.data : "", merged.size};
     cw_status_t status = single_run (self->client, put, self->more, &result);
+    self->hot.deadline_ms += blocking_queued_ms ();
     free ((void *) merged.data);
     /* A put_id belongs to one value, and the next put writes another. */
     self->options.put_id = NULL;

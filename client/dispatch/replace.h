@@ -40,6 +40,7 @@ typedef struct replace {
     hot_key_t hot;     /* without a deadline, nothing is repeated */
     bool shares_time;  /* all requests end by that deadline; else each has the job's time-out */
     bool holds;        /* The job ends after its read, in the phase REPLACE_HELD. */
+    bool is_skippable; /* It is a plain set without a result, so key_order.h may leave it out. */
     /* If not empty, all fields that the write changes. The read is then narrow, and the context in
      * the write's reply suits no write of other fields. Borrowed. */
     key_name_list_t names;

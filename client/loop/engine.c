@@ -12,6 +12,10 @@
 
 #define DOWNLOAD_BYTES 65536u /* A reply of which so much is missing holds up its connection. */
 #define DESTROYED "the client was destroyed before the call had ended"
+#define LATE                                                                                    \
+    "the call has waited longer than the queue time-out for earlier calls on its key; nothing " \
+    "was sent"
+#define STALLED "the earlier calls on this key have got no answer, so this one was not sent"
 
 /* ---- the sizes of jobs ---- */
 
@@ -24,12 +28,31 @@ static read_id_t s_read_id (const request_t *request, bool writes)
     return reply_sizes_id (kind, request->key);
 }
 
+static loop_use_t s_use (const call_t *call)
+{
+    const request_t *request = &call->request;
+    if (!call->write)
+        return USE_READS;
+    if (request->if_unchanged.size > 0 || request->persist)
+        return USE_KEY;
+    if (HAS (request, request, amount))
+        return request->ttl > 0 ? USE_KEY : USE_ADDS;
+    if (request->changes.count > 0)
+        return request->ttl > 0 ? USE_KEY : USE_FIELDS;
+    return request->field.size > 0 ? USE_FIELDS : USE_KEY;
+}
+
 void loop_add (loop_task_t *task, loop_job_t *job)
 {
     data_request_t prepared;
     task->prepare (task->argument, &job->job, &prepared);
     const request_t *request = &prepared.call.request;
     job->task = task;
+    job->key = prepared.call.keyed ? request->key : (bytes_t){0};
+    job->field = request->field;
+    job->changes = request->changes;
+    job->ttl = request->ttl;
+    job->use = s_use (&prepared.call);
     job->reads = job->job.replace || !prepared.call.write;
     job->put_bytes = HAS (request, request, value) ? request->value.size + 1 : 0;
     if (job->reads || job->put_bytes > 0)
@@ -110,6 +133,35 @@ static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared
     task->prepare (task->argument, job, prepared);
 }
 
+static void s_end (engine_t *self, loop_task_t *task)
+{
+    free (task->group);
+    TAILQ_INSERT_TAIL (&self->ended, task, stage);
+}
+
+/*  Ends tasks that were never started, and empties their list. */
+static void s_end_unsent (engine_t *self, loop_tasks_t *tasks, dispatch_outcome_t outcome)
+{
+    for (loop_task_t *task; (task = TAILQ_FIRST (tasks));) {
+        TAILQ_REMOVE (tasks, task, stage);
+        for (dispatch_t *job; (job = TAILQ_FIRST (&task->jobs)); task->open--) {
+            TAILQ_REMOVE (&task->jobs, job, queue);
+            task->take (task->argument, job, &outcome);
+        }
+        s_end (self, task);
+    }
+}
+
+static void s_end_overdue (engine_t *self)
+{
+    if (!TAILQ_EMPTY (&self->order.late))
+        s_end_unsent (self, &self->order.late,
+                      (dispatch_outcome_t){CW_OVERLOADED, .message = LATE});
+    if (!TAILQ_EMPTY (&self->order.stalled))
+        s_end_unsent (self, &self->order.stalled,
+                      (dispatch_outcome_t){CW_TIMEOUT, .message = STALLED});
+}
+
 static void s_take (void *argument, dispatch_t *job, const dispatch_outcome_t *outcome)
 {
     engine_t *self = argument;
@@ -121,8 +173,12 @@ static void s_take (void *argument, dispatch_t *job, const dispatch_outcome_t *o
     task->take (task->argument, job, &told);
     if (--task->open > 0)
         return;
-    free (task->group);
-    TAILQ_INSERT_TAIL (&self->ended, task, stage);
+    if (task->turn) {
+        key_order_leave (&self->order, task, told.status, self->woke_ms);
+        s_end_unsent (self, &self->order.skipped,
+                      (dispatch_outcome_t){told.status, told.reason, .message = told.message});
+    }
+    s_end (self, task);
 }
 
 /*  Blocking calls need no window, because each has a thread that waits for it. */
@@ -162,12 +218,20 @@ void engine_work (engine_t *self, bool has_polled, loop_tasks_t *tasks)
 {
     const loop_task_t *first = TAILQ_FIRST (tasks);
     size_t count = connection_sets_pending (&self->sets) + (first ? first->open : 0);
-    bool corks = count > 1 || (first && TAILQ_NEXT (first, stage));
+    bool corks = count > 1 || self->order.waiting > 0 || (first && TAILQ_NEXT (first, stage));
+    if (corks || self->order.started_count > 0) /* Otherwise no task waits, or will. */
+        self->woke_ms = clock_now_ms ();
     if (corks)
         connection_sets_cork (&self->sets, SETS_COUNT, true);
     connection_sets_work (&self->sets, has_polled ? self->items : NULL, s_take, self);
     for (loop_task_t *task; (task = TAILQ_FIRST (tasks));) {
         TAILQ_REMOVE (tasks, task, stage);
+        key_order_enter (&self->order, task, self->woke_ms);
+    }
+    key_order_expire (&self->order, self->woke_ms);
+    s_end_overdue (self);
+    for (loop_task_t *task; (task = TAILQ_FIRST (&self->order.ready));) {
+        TAILQ_REMOVE (&self->order.ready, task, stage);
         s_start (self, task, corks);
     }
     if (corks)
@@ -184,17 +248,21 @@ void engine_abort (engine_t *self, loop_tasks_t *tasks)
         connection_sets_work (&self->sets, NULL, s_take, self);
     for (size_t i = 0; i < SETS_COUNT; i++)
         dispatcher_destroy (&self->sets.sets[i].dispatcher);
-    for (loop_task_t *task; (task = TAILQ_FIRST (tasks));) {
-        TAILQ_REMOVE (tasks, task, stage);
-        for (dispatch_t *job; (job = TAILQ_FIRST (&task->jobs));) {
-            TAILQ_REMOVE (&task->jobs, job, queue);
-            s_take (self, job, &(dispatch_outcome_t){.status = CW_NO_NODE});
-        }
-    }
+    const dispatch_outcome_t destroyed = {CW_NO_NODE, .message = DESTROYED};
+    s_end_overdue (self);
+    key_order_abort (&self->order);
+    s_end_unsent (self, &self->order.ready, destroyed);
+    s_end_unsent (self, tasks, destroyed);
     self->is_aborting = false;
 }
 
 /* ---- waiting ---- */
+
+uint64_t engine_due_ms (const engine_t *self)
+{
+    uint64_t due_ms = connection_sets_due_ms (&self->sets);
+    return self->order.waiting > 0 ? MIN (due_ms, self->order.due_ms) : due_ms;
+}
 
 void engine_list (engine_t *self)
 {
@@ -248,6 +316,7 @@ void engine_init (engine_t *self, cw_client_t *client)
     *self = (engine_t){.sets = {client, .options = {s_prepare, .owners = DISPATCHER_OWNERS_COUNT,
                                                     .on_demand = true}}};
     TAILQ_INIT (&self->ended);
+    key_order_init (&self->order);
 }
 
 void engine_clear (engine_t *self)
@@ -255,6 +324,7 @@ void engine_clear (engine_t *self)
     connection_sets_close (&self->sets);
     for (size_t i = 0; i < SETS_COUNT; i++)
         free (self->started[i]);
+    key_order_clear (&self->order);
     free (self->sizes);
     free (self->items);
     free (self->sockets);

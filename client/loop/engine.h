@@ -5,13 +5,15 @@
 
 #include "beacon.h"
 #include "client/transport/channel.h"
-#include "loop.h"
+#include "key_order.h"
 
 typedef struct {
     connection_sets_t sets;
     dispatch_group_t *started[SETS_COUNT]; /* the windows of started tasks; NULL: none yet */
     reply_sizes_t *sizes;                  /* NULL: no reply was large yet */
     loop_tasks_t ended;                    /* by their `stage`, until the caller takes them */
+    key_order_t order;
+    uint64_t woke_ms; /* when engine_work began; it is kept current only for `order` */
     bool is_aborting;
     struct pollfd *items;     /* of the sets */
     beacon_socket_t *sockets; /* those items that have a descriptor */
@@ -23,6 +25,9 @@ void engine_init (engine_t *self, cw_client_t *client);
 /*  Forgets all jobs without touching them, and closes the sets. engine_init may follow. */
 void engine_clear (engine_t *self);
 
+/*  When to call engine_work even without an event. A task that waits for its turn has a pending job
+ *  before it. */
+uint64_t engine_due_ms (const engine_t *self);
 /*  Fills `sockets` with those that the pending jobs need. */
 void engine_list (engine_t *self);
 /*  Polls what engine_list has found, and empties the eventfd `bell`, which may be -1. Other threads

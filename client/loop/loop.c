@@ -49,6 +49,7 @@ struct loop {
     bool rings;         /* s_unlock rings the bell. */
     loop_task_t *woken; /* s_unlock wakes these. */
     beacon_t *beacon;   /* NULL until cw_fd */
+    uint32_t queue_ms;  /* of cw_set_queue_timeout */
     cw_log_t *log;
     void *log_argument;
     unsigned processors; /* calls of cw_process, of which a `finish` may destroy the loop */
@@ -216,12 +217,22 @@ static void s_end (loop_t *self, loop_task_t *task)
 
 static void s_submit (loop_t *self, loop_task_t *task)
 {
+    task->queue_ms = self->queue_ms;
     if (task->open == 0) {
         s_end (self, task);
         return;
     }
     TAILQ_INSERT_TAIL (&self->arrived, task, stage);
     s_ring (self);
+}
+
+void cw_set_queue_timeout (cw_client_t *client, unsigned timeout_ms)
+{
+    assert (client);
+    PROCESS_DEFER_CANCEL;
+    s_lock (client->loop);
+    client->loop->queue_ms = timeout_ms;
+    s_unlock (client->loop);
 }
 
 /* ---- the log ---- */
@@ -319,8 +330,7 @@ static void s_collect (loop_t *self)
     }
     if (self->beacon && s_has_open_started (self)) {
         engine_list (engine);
-        beacon_watch (self->beacon, engine->sockets, engine->sockets_count,
-                      connection_sets_due_ms (&engine->sets));
+        beacon_watch (self->beacon, engine->sockets, engine->sockets_count, engine_due_ms (engine));
     }
 }
 
@@ -333,8 +343,7 @@ static void s_turn (loop_t *self, loop_task_t *driver)
     s_unlock (self);
     process_lock (&self->engine_lock);
     bool is_busy = connection_sets_pending (&engine->sets) > 0;
-    uint64_t due_ms = connection_sets_due_ms (&engine->sets),
-             now_ms = is_busy ? clock_now_ms () : 0;
+    uint64_t due_ms = engine_due_ms (engine), now_ms = is_busy ? clock_now_ms () : 0;
     process_lock (&self->lock);
     bool waits = driver != &self->events && !self->is_hurried && TAILQ_EMPTY (&self->arrived);
     uint64_t wait_ms = waits && due_ms > now_ms ? due_ms - now_ms : 0;

@@ -20,6 +20,9 @@
 typedef struct loop loop_t;
 typedef struct loop_task loop_task_t;
 
+/*  What a request does to its key. The `changes` of a write may widen USE_FIELDS to USE_KEY. */
+typedef enum { USE_READS, USE_ADDS, USE_FIELDS, USE_KEY } loop_use_t;
+
 /*  Embed it in your struct, and set the caller's members of `job` except `group`. */
 typedef struct {
     dispatch_t job; /* must be the first member */
@@ -27,6 +30,11 @@ typedef struct {
     read_id_t read; /* of the read that it makes, or that a put changes; else zero */
     bool reads;
     size_t put_bytes; /* of a put's value, plus 1; else 0 */
+    /* Borrowed from its request, for key_order.h: */
+    bytes_t key, field; /* The key is empty if the request is not about one. */
+    change_list_t changes;
+    uint32_t ttl;
+    loop_use_t use;
 } loop_job_t;
 
 /*  The jobs of one call of the library. */
@@ -45,9 +53,13 @@ struct loop_task {
     size_t open;         /* jobs that have not ended */
     uint64_t sent_bytes; /* of the largest job */
 
+    uint64_t queued_ms; /* out: how long it has waited for started calls on its key */
+
     /* The loop's own: */
     uint64_t came_ms;
-    dispatch_group_t *group; /* of a batch */
+    uint32_t queue_ms;           /* as in cw_set_queue_timeout */
+    struct key_order_turn *turn; /* while it holds one */
+    dispatch_group_t *group;     /* of a batch */
     bool has_ended, sleeps;
     sem_t wake;
     buffer_t sentences; /* for the log, each with its NUL */

@@ -13,6 +13,7 @@ unit_tests += %D%/unit
 	%D%/test_downgrade.c \
 	%D%/test_failover.c \
 	%D%/test_health_check.c \
+	%D%/test_key_order.c \
 	%D%/test_link.c \
 	%D%/test_many.c \
 	%D%/test_node_health.c \

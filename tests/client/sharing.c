@@ -168,6 +168,30 @@ static void s_connections (cw_client_t **client_p, const char *)
         poll (nullptr, 0, 1);
 }
 
+#define HOT_SETS_COUNT 20u
+
+static void *s_set_hot_key (void *client)
+{
+    char value[32];
+    for (unsigned i = 0; i < HOT_SETS_COUNT; i++) {
+        int size = snprintf (value, sizeof value, "%d/%u", gettid (), i);
+        EXPECT_STATUS (client, cw_set (client, "hot", 3, value, (size_t) size), CW_OK);
+    }
+    return nullptr;
+}
+
+static void s_hot_key (cw_client_t **client_p, const char *)
+{
+    pthread_t threads[THREADS_COUNT];
+    for (size_t i = 0; i < THREADS_COUNT; i++)
+        threads[i] = stage_spawn (s_set_hot_key, *client_p);
+    for (size_t i = 0; i < THREADS_COUNT; i++)
+        pthread_join (threads[i], nullptr);
+    uint64_t requests = s_traffic (*client_p).requests; /* A set that is sent makes two. */
+    EXPECT (requests < THREADS_COUNT * HOT_SETS_COUNT,
+            "half are skipped, but there are %d requests", (int) requests);
+}
+
 static void s_no_thread (cw_client_t **client_p, const char *)
 {
     size_t tasks = s_count_files ("/proc/self/task");
@@ -367,6 +391,7 @@ int main (int argc, char **argv)
     static const stage_scene_t scenes[] = {{"errors", s_errors},
                                            {"quorums", s_quorums},
                                            {"connections", s_connections},
+                                           {"hot key", s_hot_key},
                                            {"no thread", s_no_thread},
                                            {"learning", s_learning},
                                            {"callbacks", s_callbacks_wait},

@@ -194,18 +194,124 @@ static void s_time_limits (cw_client_t **client_p, const char *)
     s_await (&patient, CW_OK);
 }
 
+static uint64_t s_requests (const cw_client_t *client)
+{
+    cw_traffic_t traffic;
+    cw_traffic (client, &traffic);
+    return traffic.requests;
+}
+
+static void s_expect_value (cw_client_t *client, const char *key, const char *value)
+{
+    cw_result_t result = {};
+    EXPECT_STATUS (client, cw_get (client, key, strlen (key), nullptr, &result), CW_OK);
+    EXPECT (stage_has_value (&result, value), "%s has only the value %s", key, value);
+    cw_result_clear (&result);
+}
+
+static void s_order (cw_client_t **client_p, const char *)
+{
+    cw_client_t *client = *client_p;
+    job_t add = s_job (client, CW_ADD, "logins"), expire = s_job (client, CW_EXPIRE, "logins");
+    uint32_t seconds = 0;
+    expire.with.ttl = 600;
+    s_start (&add);
+    s_start (&expire);
+    EXPECT_STATUS (client, cw_ttl (client, "logins", 6, nullptr, nullptr, &seconds), CW_OK);
+    EXPECT (seconds > 0, "the counter has got its expiry time before the blocking call");
+    s_await (&add, CW_OK);
+    s_await (&expire, CW_OK);
+    job_t set = s_job (client, CW_SET, "logins"), remove = s_job (client, CW_REMOVE, "logins");
+    cw_call_t get = {.op = CW_GET, .key = set.call.key};
+    s_start (&set);
+    s_start (&remove);
+    EXPECT (cw_many (client, &get, 1) == 0 && get.status == CW_NOT_FOUND, "a batch waits too");
+    cw_result_clear (&get.result);
+    s_await (&set, CW_OK);
+    s_await (&remove, CW_OK);
+}
+
+static void s_skipped_sets (cw_client_t **client_p, const char *)
+{
+    static char large[2 << 20];
+    cw_client_t *client = *client_p;
+    job_t sets[20];
+    const size_t count = sizeof sets / sizeof *sets;
+    stage_use (client, "hot");
+    for (int is_refused = 0; is_refused < 2; is_refused++) {
+        uint64_t requests = s_requests (client);
+        for (size_t i = 0; i < count; i++) {
+            sets[i] = s_job (client, CW_SET, "hot");
+            sets[i].call.value = stage_text (i == count - 1   ? "last"
+                                             : i == count - 2 ? "second"
+                                                              : "early");
+            if (is_refused && i == count - 1)
+                sets[i].call.value = (cw_bytes_t){large, sizeof large};
+            s_start (&sets[i]);
+        }
+        s_expect_value (client, "hot", is_refused ? "second" : "last");
+        EXPECT (s_requests (client) - requests < count / 2, "most sets are not sent");
+        for (size_t i = 0; i < count; i++) {
+            EXPECT (sets[i].call.result.context.size == 0, "no set has a context");
+            s_await (&sets[i], is_refused && i == count - 1 ? CW_TOO_LARGE : CW_OK);
+        }
+    }
+    sets[0] = s_job (client, CW_SET, "hot");
+    sets[0].with.with_result = true;
+    s_start (&sets[0]);
+    s_expect_value (client, "hot", "hot");
+    EXPECT (sets[0].call.result.context.size > 0, "a set can ask for its result");
+    s_await (&sets[0], CW_OK);
+}
+
+static int s_merge_after_start (void *job, const cw_bytes_t *, size_t, cw_bytes_t *merged)
+{
+    job_t *get = job;
+    if (get->ends == 0) {
+        s_start (get);
+        s_await (get, CW_OK);
+    }
+    *merged = (cw_bytes_t){strdup ("merged"), 6};
+    return 0;
+}
+
+static void s_queue_time_limit (cw_client_t **client_p, const char *)
+{
+    cw_client_t *client = *client_p;
+    stage_use (client, "queue");
+    job_t first = s_job (client, CW_SET, "queue"), late = first,
+          hasty = s_job (client, CW_GET, "queue");
+    job_t inner = hasty;
+    late.call.value = stage_text ("never sent");
+    hasty.call.options.timeout_ms = SHORT_MS;
+    stage_order ("freeze");
+    s_start (&first);
+    s_start (&hasty);
+    cw_set_queue_timeout (client, 2 * SHORT_MS);
+    s_run (late, CW_OVERLOADED);
+    EXPECT (hasty.ends == 0, "the wait for its turn is no part of a call's time-out");
+    cw_set_queue_timeout (client, 0);
+    stage_order ("thaw");
+    s_expect_value (client, "queue", "queue");
+    s_await (&first, CW_OK);
+    s_await (&hasty, hasty.call.status == CW_OK ? CW_OK : CW_TIMEOUT); /* The node may be slow. */
+    EXPECT_STATUS (client,
+                   cw_update (client, "queue", 5, s_merge_after_start, &inner, nullptr, nullptr),
+                   CW_OK);
+}
+
 static void s_open_calls_end (cw_client_t **client_p, const char *)
 {
     cw_client_t *client = *client_p;
     s_run (s_job (client, CW_SET, "open"), CW_OK);
     job_t put = s_job (client, CW_PUT, "open"), get = s_job (client, CW_GET, "open");
-    job_t late = s_job (client, CW_PUT, "never sent"), hasty = get;
+    job_t late = s_job (client, CW_PUT, "never sent"), hasty = s_job (client, CW_GET, "other");
     get.next = &late;
     hasty.call.options.timeout_ms = SHORT_MS;
     stage_order ("freeze");
     s_start (&put);
     s_start (&get);
-    s_run (hasty, CW_TIMEOUT); /* By then the others are sent. */
+    s_run (hasty, CW_TIMEOUT); /* By then the put is sent. */
     s_destroy (client_p);
     EXPECT (put.ends == 1 && get.ends == 1 && late.ends == 1, "cw_destroy ends each call");
     EXPECT (put.call.status == CW_UNKNOWN, "a sent write is %s", cw_status_name (put.call.status));
@@ -257,7 +363,7 @@ static void s_lookup (cw_client_t **, const char *endpoints)
     fake_names_set (address);
     fake_names.silent = true;
     cw_client_t *client = cw_new (node, STAGE_TIMEOUT_MS);
-    job_t set = s_job (client, CW_SET, "named"), hasty = s_job (client, CW_GET, "named");
+    job_t set = s_job (client, CW_SET, "named"), hasty = s_job (client, CW_GET, "other");
     hasty.call.options.timeout_ms = SHORT_MS;
     s_start (&set);
     s_run (hasty, CW_NO_NODE);
@@ -273,6 +379,9 @@ int main (int argc, char **argv)
                                            {"calls in done", s_calls_in_done},
                                            {"other threads", s_other_threads},
                                            {"time limits", s_time_limits},
+                                           {"order", s_order},
+                                           {"skipped sets", s_skipped_sets},
+                                           {"queue", s_queue_time_limit},
                                            {"destroy", s_open_calls_end},
                                            {"fork", s_fork},
                                            {"lookup", s_lookup},

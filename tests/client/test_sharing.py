@@ -106,6 +106,9 @@ class Threads(Stage):
     def test_threads_share_connections(self):
         self.play("sharing", "connections")
 
+    def test_the_sets_of_a_hot_key_share_requests(self):
+        self.play("sharing", "hot key")
+
     def test_the_library_starts_no_thread(self):
         self.play("sharing", "no thread")
 
@@ -149,6 +152,15 @@ class EventLoop(Stage):
 
     def test_a_started_call_has_its_own_time_limit(self):
         self.play("started_calls", "time limits")
+
+    def test_calls_on_a_key_keep_their_order(self):
+        self.play("started_calls", "order")
+
+    def test_only_the_last_of_the_waiting_sets_is_sent(self):
+        self.play("started_calls", "skipped sets")
+
+    def test_the_wait_for_a_turn_has_its_own_limit(self):
+        self.play("started_calls", "queue")
 
     def test_destroy_ends_the_open_calls(self):
         self.play("started_calls", "destroy")
