@@ -36,6 +36,8 @@ EXTRA_DIST += \
 	%D%/node/affinity.js \
 	%D%/node/arguments.js \
 	%D%/node/atomic.js \
+	%D%/node/call.js \
+	%D%/node/clock.js \
 	%D%/node/cluster.js \
 	%D%/node/cluster_check.js \
 	%D%/node/curve.js \

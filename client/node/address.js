@@ -7,7 +7,7 @@
 import { lookup, Resolver } from "node:dns/promises";
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
-import { setTimeout as sleep } from "node:timers/promises";
+import { now, pause, Timer } from "./clock.js";
 
 /** @typedef {import("node:net").NetConnectOpts} Address */
 
@@ -46,7 +46,7 @@ async function addressesOf (endpoint) {
  *  @type {(host: string) => Promise<boolean>} */
 function isSilent (host) {
   const resolver = new Resolver();
-  setTimeout(() => resolver.cancel(), PROBE_MS).unref();
+  new Timer(PROBE_MS, () => resolver.cancel());
   return resolver.resolve4(host).then(() => false, ({ code }) => code === "ECANCELLED");
 }
 
@@ -86,10 +86,10 @@ export class Name {
    *  @type {(cluster: string, warn: (sentence: string) => void) => Promise<void>} */
   async prefetch (cluster, warn) {
     this.cluster ||= cluster;
-    if (this.isLiteral || performance.now() < this.#askedAt + AGE_MS) return;
+    if (this.isLiteral || now() < this.#askedAt + AGE_MS) return;
     const isFirst = this.#askedAt === -Infinity;
-    this.#askedAt = performance.now();
-    await sleep(0, null, { ref: false });
+    this.#askedAt = now();
+    await pause(0, { ref: false });
     if (isFirst && this.#host !== "localhost" && await isSilent(this.#host)) return;
     await (this.#lookup ??= this.#lookUp(warn)).ended;
   }
@@ -99,19 +99,19 @@ export class Name {
     const { ended, brief } = this.#lookup ??= this.#lookUp(warn);
     if (!this.#hasOld || !this.#error) await (this.#hasOld ? brief : ended);
     if (!this.#hasOld && this.#error) throw this.#error;
-    return { found: this.#found, stale: Boolean(this.#error) || performance.now() > this.#foundAt + FRESH_MS };
+    return { found: this.#found, stale: Boolean(this.#error) || now() > this.#foundAt + FRESH_MS };
   }
 
   /** @param {(sentence: string) => void} warn */
   #lookUp (warn) {
-    this.#askedAt = performance.now();
+    this.#askedAt = now();
     const ended = addressesOf(this.#endpoint).then((found) => {
-      [this.#found, this.#foundAt, this.#error, this.#lookup] = [found, performance.now(), null, null];
+      [this.#found, this.#foundAt, this.#error, this.#lookup] = [found, now(), null, null];
     }, (error) => {
       const isNews = this.#hasOld && !this.#error;
       [this.#error, this.#lookup] = [error, null];
       if (isNews) warn(`${error.hostname} cannot be resolved, so its last known addresses are used; check the name server`);
     });
-    return { ended, brief: Promise.race([ended, sleep(LOOKUP_MS, null, { ref: false })]) };
+    return { ended, brief: Promise.race([ended, pause(LOOKUP_MS, { ref: false })]) };
   }
 }

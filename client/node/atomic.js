@@ -4,8 +4,9 @@
  *  repeated. After `unknown` they are not, since that could apply the change twice.
  */
 import { bytesOf, getRequest, putRequest } from "./arguments.js";
+import { now, pause } from "./clock.js";
 import { CartwheelError } from "./error.js";
-import { now, pause, RETRY_MS } from "./link.js";
+import { RETRY_MS } from "./link.js";
 
 export const PAUSE_MS = 8; // the bound of the first pause, which is random; it doubles
 export const PAUSE_MAX_MS = 256;

@@ -4,7 +4,8 @@
  */
 // @ts-check
 import { Affinity, MEANINGS } from "./affinity.js";
-import { ANSWER_MS, CONNECT_MS, now } from "./link.js";
+import { now } from "./clock.js";
+import { ANSWER_MS, CONNECT_MS } from "./link.js";
 import { limitsOf } from "./timeouts.js";
 
 /** @typedef {Record<string, any>} Fields */

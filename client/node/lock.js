@@ -8,8 +8,8 @@
 import { randomBytes } from "node:crypto";
 import { leaseOf, refuse, waitOf } from "./arguments.js";
 import { PAUSE_MAX_MS, PAUSE_MS } from "./atomic.js";
+import { now, pause } from "./clock.js";
 import { CartwheelError } from "./error.js";
-import { now, pause } from "./link.js";
 
 /** @typedef {import("./index.js").Decided} Decided */
 /** @typedef {import("./index.js").Lock} Lock */

@@ -7,10 +7,11 @@
 import { randomInt } from "node:crypto";
 import { createXXHash3 } from "hash-wasm";
 import { Name } from "./address.js";
+import { now } from "./clock.js";
 import { ClusterCheck } from "./cluster_check.js";
 import { preferred } from "./discovery.js";
 import { BACKING_OFF, EJECTED, SLOW, UNRESPONSIVE, UP } from "./health.js";
-import { ANSWER_MS, CHECK_MS, isTcp, keyOf, Link, now } from "./link.js";
+import { ANSWER_MS, CHECK_MS, isTcp, keyOf, Link } from "./link.js";
 import { SLOW_MS } from "./outlier.js";
 import { FIRST_PACE } from "./timeouts.js";
 import { REFUSED } from "./zmtp.js";

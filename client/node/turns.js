@@ -9,8 +9,8 @@
  *  The C client holds a write back while its socket is full. Here the write's time would run meanwhile.
  *  So large writes have a window of their own, which begins small, like TCP's slow start.
  */
+import { now, Timer } from "./clock.js";
 import { CartwheelError } from "./error.js";
-import { now } from "./link.js";
 import { LARGE_BYTES } from "./timeouts.js";
 
 const IN_FLIGHT = 256; // places; one call may exceed them
@@ -127,7 +127,7 @@ export class Turns {
     for (let waiter; this.#patience < Infinity && (waiter = this.#waiting.oldest);) {
       const left = waiter.turn.since + this.#patience - now();
       if (left > 0) {
-        this.#timer = setTimeout(() => this.#expire(), left).unref();
+        this.#timer = new Timer(left, () => this.#expire());
         return;
       }
       this.#remove(waiter);

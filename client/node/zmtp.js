@@ -10,6 +10,7 @@
 // @ts-check
 import { randomBytes } from "node:crypto";
 import { connect } from "node:net";
+import { Timer } from "./clock.js";
 import { Curve } from "./curve.js";
 
 const MORE = 1;
@@ -113,7 +114,7 @@ export class Connection {
 
   close () {
     this.#phase = "closed";
-    clearTimeout(this.#timer);
+    this.#timer.cancel();
     this.#socket.destroy();
   }
 
@@ -150,7 +151,7 @@ export class Connection {
 
   /** @param {number} ms */
   #limit (ms) {
-    return setTimeout(() => this.#fail(this.stall), ms).unref();
+    return new Timer(ms, () => this.#fail(this.stall));
   }
 
   /** @param {number} flags @param {Uint8Array} body */
@@ -179,7 +180,7 @@ export class Connection {
       this.#fail(Object.assign(new Error("the socket is connected to itself"), { code: "ECONNREFUSED" }));
       return;
     }
-    clearTimeout(this.#timer);
+    this.#timer.cancel();
     this.#timer = this.#limit(HANDSHAKE_MS);
     this.#phase = "greeting";
     this.#socket.write(this.#opening.subarray(0, this.#cautious ? VERSION_BYTES : undefined));
@@ -259,7 +260,7 @@ export class Connection {
       return;
     }
     this.#curve?.confirm(rest);
-    clearTimeout(this.#timer);
+    this.#timer.cancel();
     this.#phase = "open";
     this.#listener.open();
   }

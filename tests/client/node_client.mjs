@@ -4,6 +4,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:net";
+import { mock } from "node:test";
 import { CartwheelError, Client } from "../../client/node/index.js";
 import { Turns } from "../../client/node/turns.js";
 
@@ -109,12 +110,29 @@ const parts = {
       compute(ms);
       await Promise.all(calls);
     }
+    // Calls of several requests keep their time too, with a connection or before there is one.
     const late = new Client(endpoint, { timeout: 1000 });
-    const first = late.put("busy", "milk"); // before there is a connection
+    const calls = [client, late].flatMap((one, number) => [
+      one.set(`busy set ${number}`, "milk"), one.put(`busy put ${number}`, "milk"), one.add(`busy add ${number}`),
+      one.update(`busy update ${number}`, () => "milk"), one.create(`busy create ${number}`, "milk"),
+    ]);
     await nextTurn();
     compute(1300);
-    assert.equal((await first).acks, 1);
+    await Promise.all(calls);
     late.close();
+  },
+
+  /*  Calls and their time-outs end under fake timers, also in a program that loads the client after it has installed them. */
+  async fakeTimers (client) {
+    const silent = createServer((socket) => socket.unref()).listen(0, "127.0.0.1").unref();
+    await once(silent, "listening");
+    mock.timers.enable();
+    const { Timer } = await import("../../client/node/clock.js?again");
+    await new Promise((resolve) => new Timer(1, resolve, true));
+    for (const one of [client, new Client(endpoint), client]) {
+      await Promise.all(Array.from({ length: 10 }, (_, number) => one.add(`fake ${number}`)));
+    }
+    await assert.rejects(new Client(`127.0.0.1:${silent.address().port}`, { timeout: 100 }).get("fake"), { status: "no_node" });
   },
 
   /*  A value that is too large is refused, and other calls are not affected. */

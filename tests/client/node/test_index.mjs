@@ -1,8 +1,9 @@
 /*  test_index.mjs - the tries of each call, also those of atomic.js, and what the replies mean. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { now } from "../../../client/node/clock.js";
 import { Client } from "../../../client/node/index.js";
-import { Link, now } from "../../../client/node/link.js";
+import { Link } from "../../../client/node/link.js";
 import { bytes, found, refusal, run, SILENT, STORED } from "./scripted.mjs";
 
 const [UNAVAILABLE, UNKNOWN, FULL] = ["unavailable", "unknown", "too_many_siblings"].map((status) => refusal(status));

@@ -4,8 +4,9 @@ import { once } from "node:events";
 import { createRequire } from "node:module";
 import { createServer } from "node:net";
 import { test } from "node:test";
+import { pause } from "../../../client/node/clock.js";
 import { Client } from "../../../client/node/index.js";
-import { excessOf, Link, offsetOf, pause } from "../../../client/node/link.js";
+import { excessOf, Link, offsetOf } from "../../../client/node/link.js";
 import { found, refusal, STORED, table } from "./scripted.mjs";
 
 const { decode, encode } = createRequire(new URL("../../../client/node/link.js", import.meta.url))("@msgpack/msgpack");

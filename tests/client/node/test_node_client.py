@@ -86,6 +86,9 @@ class OneNode(ClusterCase):
     def test_answers_wait_for_a_program_that_computes(self):
         self.carry_out("busy")
 
+    def test_calls_end_under_fake_timers(self):
+        self.carry_out("fakeTimers")
+
     def test_one_value_that_is_too_large_is_refused_alone(self):
         self.carry_out("large")
 

@@ -1,9 +1,10 @@
 /*  test_nodes.mjs - the homes of a key, and which node a call tries. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { now } from "../../../client/node/clock.js";
 import { preferred } from "../../../client/node/discovery.js";
 import * as states from "../../../client/node/health.js";
-import { Link, now } from "../../../client/node/link.js";
+import { Link } from "../../../client/node/link.js";
 import { homesOf, Nodes, readRing } from "../../../client/node/nodes.js";
 import { choice, table } from "./scripted.mjs";
 
