@@ -54,16 +54,20 @@ EXTRA_DIST += \
 	%D%/node/health.js \
 	%D%/node/index.d.ts \
 	%D%/node/index.js \
+	%D%/node/job.js \
 	%D%/node/link.js \
 	%D%/node/lock.js \
 	%D%/node/nodes.js \
+	%D%/node/order.js \
 	%D%/node/outlier.js \
 	%D%/node/package-lock.json \
 	%D%/node/package.json \
 	%D%/node/prepare.js \
 	%D%/node/prior.js \
+	%D%/node/ranks.js \
 	%D%/node/reasons.js \
 	%D%/node/reply.js \
+	%D%/node/report.js \
 	%D%/node/resolve.js \
 	%D%/node/retry.js \
 	%D%/node/sums.js \

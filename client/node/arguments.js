@@ -12,7 +12,8 @@ const TIMEOUT_MS = 3600000;
 export const KEY_BYTES = 1024;
 const VALUE_BYTES = 16 * 2 ** 20; // the largest that limits/value may be set to
 const CONTEXT_BYTES = 2 * 2 ** 20;
-export const PUT_ID_BYTES = 16;
+const PUT_ID_BYTES = 16;
+const PUT_IDS = 256; // drawn at once, because each draw is slow
 const TAG_BYTES = 16;
 
 const shown = (given) => inspect(given, { depth: 0, breakLength: Infinity, maxStringLength: 40, maxArrayLength: 4 });
@@ -30,19 +31,21 @@ function conversionOf (given) {
   if (given instanceof ArrayBuffer) return "write Buffer.from(x)";
   if (given instanceof Date) return "write x.toISOString()";
   if (given instanceof Map || given instanceof Set) return "write JSON.stringify([...x]), or call setFields or addMembers";
-  return "write JSON.stringify(x), and read it with json()";
+  return "call setJson or write JSON.stringify(x), and read it with json()";
 }
 
 const CONDITION = ["ifUnchanged", "again"];
 const COMMON = ["timeout", "strict", "quorum", "explain"];
-/*  The options of each call, as in index.d.ts. Those of `ask` are fields, which the node checks. */
+const SET = ["field", "ttl", "keepTtl", "putId", "r", "w", ...COMMON];
+/*  The options of each call beside `signal`, as in index.d.ts. Those of `ask` are fields, which the node checks. */
 const OPTIONS = {
-  Client: ["timeout", "direct", "discovery", "token", "certificate", "serverKeys", "logger", "queueTimeout", "resolve"],
+  Client: ["endpoints", "timeout", "direct", "discovery", "token", "certificate", "serverKeys", "logger", "queueTimeout", "resolve"],
   get: ["field", "fields", "times", "newest", "resolve", "sum", "bigint", "floor", "decided", "r", ...COMMON],
   put: ["context", "field", "ttl", "keepTtl", "putId", "w", ...CONDITION, ...COMMON],
   delete: ["field", "putId", "w", ...CONDITION, ...COMMON],
   create: ["field", "ttl", "timeout"],
-  set: ["field", "ttl", "keepTtl", "putId", "r", "w", ...COMMON],
+  set: SET,
+  setJson: SET,
   remove: ["field", "putId", "r", "w", ...COMMON],
   exists: ["field", "floor", "r", ...COMMON],
   update: ["field", "fields", "ttl", "keepTtl", "atomic", "floor", "putId", "r", "w", ...COMMON],
@@ -58,7 +61,10 @@ const OPTIONS = {
   removeFields: ["r", "w", ...COMMON],
   removeMembers: ["r", "w", ...COMMON],
   keys: ["timeout"],
+  top: ["r", "timeout", "strict", "quorum"],
+  rank: ["r", "timeout", "strict", "quorum"],
   withLock: ["ttl", "wait", "timeout"],
+  extend: [],
 };
 /*  The members of each change of a `write`, beside its op. */
 const CHANGES = new Map([
@@ -67,17 +73,21 @@ const CHANGES = new Map([
 
 const isGiven = (value) => value !== undefined && value !== null;
 
+export const isObject = (given) => Object.prototype.toString.call(given) === "[object Object]";
+
 /*  Says what is wrong with a call's options, or with the arguments after them. */
 function faultOf (call, options, surplus) {
   const known = OPTIONS[call];
-  if (Object.prototype.toString.call(options) !== "[object Object]") {
+  if (!isObject(options)) {
     return `options: an object, such as { ${known?.includes("ttl") ? "ttl: 60" : "timeout: 2000"} }, not ${shown(options)}`;
   }
   // One object with both quorums may serve reads and writes.
   const shared = isGiven(options.r) && isGiven(options.w) ? ["r", "w"] : [];
   for (const name in options) {
-    if (known?.includes(name) === false && isGiven(options[name]) && !shared.includes(name)) {
-      return `${name}: ${call} has no such option; it has ${known.join(", ")}`;
+    if (name === "signal" && call !== "Client") {
+      if (isGiven(options.signal) && !(options.signal instanceof AbortSignal)) return `signal: an AbortSignal, not ${shown(options.signal)}`;
+    } else if (known?.includes(name) === false && isGiven(options[name]) && !shared.includes(name)) {
+      return `${name}: ${call} has no such option; it has ${(call === "Client" ? known : [...known, "signal"]).join(", ")}`;
     }
   }
   const extra = surplus.find((one) => one !== undefined);
@@ -141,12 +151,32 @@ export function valueOf (given) {
   return value;
 }
 
+export function jsonOf (given) {
+  const isLost = given instanceof Map || given instanceof Set || typeof given?.then === "function"; // Each would become {}.
+  let text;
+  try {
+    text = isLost ? undefined : JSON.stringify(given);
+  } catch (error) {
+    throw new CartwheelError("bad_request", `value: it has no JSON form: ${error.message}`);
+  }
+  return text ?? refuse("value", "something that has a JSON form", given, isLost ? (given.then ? "write await x" : "write [...x]") : "");
+}
+
 function contextOf (name, given) {
   if (!ArrayBuffer.isView(given)) refuse(name, "the context of a reply (a Buffer or Uint8Array)", given);
   if (given.byteLength > CONTEXT_BYTES) {
     throw new CartwheelError("bad_context", `${name}: ${given.byteLength} bytes are no context; send back the one of a reply`);
   }
   return bytesOf(name, given);
+}
+
+let drawn = Buffer.alloc(0);
+
+export function newPutId () {
+  if (drawn.length === 0) drawn = randomBytes(PUT_IDS * PUT_ID_BYTES);
+  const putId = drawn.subarray(0, PUT_ID_BYTES);
+  drawn = drawn.subarray(PUT_ID_BYTES);
+  return putId;
 }
 
 function putIdOf (name, given) {
@@ -160,6 +190,12 @@ function countOf (name, given) {
   if (name !== "ttl" && name !== "seconds") return refuse(name, "a whole number", given);
   const advice = given instanceof Date ? "write Math.ceil((x - Date.now()) / 1000)" : Number.isFinite(count) ? "write Math.ceil(x)" : "";
   return refuse(name, "a whole number of seconds", given, advice);
+}
+
+/*  A number of items. */
+export function lengthOf (name, given) {
+  const count = given === Infinity ? given : countOf(name, given);
+  return count >= 0 ? count : refuse(name, "0 or more", given);
 }
 
 /*  The `ttl` of a lock. */
@@ -208,7 +244,7 @@ function request (op, key, options, named) {
   const { quorum } = options;
   if (quorum === "each") found.quorum = quorum; // "local" is the default
   else if (isGiven(quorum) && quorum !== "local") refuse("quorum", '"local" or "each"', quorum);
-  if (named.includes("putId")) found.put_id ??= randomBytes(PUT_ID_BYTES);
+  if (named.includes("putId")) found.put_id ??= newPutId();
   return Object.assign(found, conditionOf(options));
 }
 

@@ -35,12 +35,13 @@ const isBytes = (value) => value instanceof Uint8Array;
 
 const areBytes = (values) => Array.isArray(values) && values.every(isBytes);
 
-function isWhole (request, { status, values, context, acks, count, counts, ticket, tag, revision, fields = [] }) {
+function isWhole (request, { status, values, context, acks, count, counts, ticket, tag, revision, omitted, fields = [] }) {
   const { op } = request;
   const counted = isCount(count);
   if ((request.decided || request.if_unchanged) && !(isBytes(tag) && isCount(revision))) return false;
   if (op === "get") {
     return isBytes(context) && areBytes(values) && Array.isArray(fields) && fields.every((one) => isBytes(one?.name) && areBytes(one.values)) &&
+      (!request.ranks || fields.every((one) => Number.isInteger(one.rank) && Number.isInteger(omitted?.[0]))) &&
       (request.only !== undefined || (values.length + fields.length > 0 || counted) === (status === "ok"));
   }
   if (op === "add") return counted && isBytes(ticket);
@@ -63,6 +64,7 @@ export const choiceOf = (nodes, request) => ({ suits: suits(request), homes: nod
 export class Call {
   #nodes;
   #turns;
+  #job;
   #request;
   #timeout;
   #write;
@@ -86,9 +88,10 @@ export class Call {
   #overdue = null; // { link, ended } of a read's try that is awaited beside later ones
   #winner = null; // its answer and link, if that is a success
 
-  constructor (nodes, turns, request, timeout) {
+  constructor (nodes, turns, job, request, timeout) {
     this.#nodes = nodes;
     this.#turns = turns;
+    this.#job = job;
     this.#request = request;
     this.#timeout = timeout;
     this.#write = WRITES.has(request.op) || request.ticket !== undefined;
@@ -103,6 +106,15 @@ export class Call {
 
   get #reach () { return this.#choice.suits ? this.#nodes.reach : this.#nodes.given.length; }
 
+  /*  Whether a node may have got a write. */
+  get wrote () { return this.#write && this.#watched.some((terms) => terms.sent !== undefined); }
+
+  /*  Gives up the tries. One that is not sent yet never will be. */
+  abort () {
+    for (const terms of this.#watched) terms.needless = true;
+    if (this.wrote && this.#request.put_id) this.#nodes.doubtWrite(this.#request.put_id);
+  }
+
   async run (turn) {
     let deadline = now() + this.#timeout;
     const { patience } = limitsOf(this.#timeout, this.#kind, 0, 0);
@@ -111,6 +123,7 @@ export class Call {
     let link = turn.member?.check() ? turn.member : this.#nodes.first(this.#choice); // An add follows its ticket, and a put its read.
     this.#nodes.traffic.requests++;
     for (let time = now(); !this.#winner && time + (this.#status === "no_node" || this.#overdue ? 0 : margin) < deadline; time = now()) {
+      this.#job.check();
       if (this.#nodes.closed) throw new CartwheelError(this.#doubtful ? "unknown" : "no_node", "the client was closed");
       if (this.#overdue && (reached.has(link) || this.#shed > 0)) {
         await Promise.race([this.#overdue.ended, ...this.#shed > 0 || reached.size >= this.#reach ? [] : [pause(patience, { ref: false })]]);
@@ -118,8 +131,10 @@ export class Call {
         continue;
       }
       asked.add(link);
+      this.#job.report?.try(link.endpoint);
       const terms = this.#terms(link, deadline);
       const answer = await this.#send(link, terms, deadline);
+      this.#job.check();
       if (this.#winner) break;
       const { reply, sent, verdict, heldUp, took, latency } = answer;
       // A blocked event loop takes no time from the call's next requests either.
@@ -147,6 +162,7 @@ export class Call {
       if (isRoundOver && !this.#overdue && !this.#choice.spills && !await this.#backOff(deadline - margin)) break;
     }
     if (this.#winner) return this.#succeed(this.#winner, this.#winner.link, turn, patience);
+    this.#turns.missed();
     throw this.#error(link);
   }
 
@@ -207,6 +223,7 @@ export class Call {
     if (this.#request[KEEP]) link.keepTicket(this.#request.key, reply.ticket, began);
     if (this.#overdue) this.#nodes.markSlow(this.#overdue.link);
     this.#nodes.served(link);
+    this.#job.report?.served(link.endpoint);
     turn.member = link.role === "learned" ? link : null;
     if (this.#request.key && Math.max(this.#bytes, received) < LARGE_BYTES) this.#nodes.timed(link, this.#group, latency);
     else if (this.#kind === "large" && this.#turns.spreads) this.#nodes.moveOn(link);

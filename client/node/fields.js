@@ -1,7 +1,6 @@
 /*  fields.js - converts a Map or a Set to changes of a key's fields, and fields to a Map. */
 // @ts-check
-import { randomBytes } from "node:crypto";
-import { bytesOf, PUT_ID_BYTES, refuse, valueOf, writeRequest } from "./arguments.js";
+import { bytesOf, isObject, newPutId, refuse, valueOf, writeRequest } from "./arguments.js";
 import { CartwheelError } from "./error.js";
 import { nameOf, RESOLVED } from "./reply.js";
 import { LARGE_BYTES } from "./timeouts.js";
@@ -30,12 +29,16 @@ export function idsOf (argument, names, least = 1) {
 }
 
 /** The fields in which a member of this name may be stored.
- *  @type {(id: string) => string[]} */
-const spellingsOf = (id) => (MEMBER.length + id.length <= NAME_BYTES ? [id, MEMBER + id] : [id]);
+ *  @type {(id: string, prefix?: string) => string[]} */
+const spellingsOf = (id, prefix = MEMBER) => [id, prefix + id].filter((one) => one.length <= NAME_BYTES);
+
+/** A field's name without the prefix of a member.
+ *  @type {(id: string) => string} */
+export const plainOf = (id) => (id.startsWith(MEMBER) ? id.slice(MEMBER.length) : id);
 
 /** The same for several names, as a get takes them.
- *  @type {(ids: Set<string>) => Buffer[]} */
-export const namesOf = (ids) => [...ids].flatMap(spellingsOf).filter(Boolean).map((id) => Buffer.from(id, "latin1"));
+ *  @type {(ids: Set<string>, prefix?: string) => Buffer[]} */
+export const namesOf = (ids, prefix) => [...ids].flatMap((id) => spellingsOf(id, prefix)).filter(Boolean).map((id) => Buffer.from(id, "latin1"));
 
 /** Whether a get that names these fields is a small request, as each read must be.
  *  @type {(names: Buffer[]) => boolean} */
@@ -43,8 +46,7 @@ export const areFew = (names) => names.reduce((sum, name) => sum + 2 + name.leng
 
 /** @type {(answer: import("./index.js").Answer) => Set<string | Buffer>} */
 export function setOf ({ fields }) {
-  const ids = [...fields.keys()].map((name) => idOf(name))
-    .map((id) => (id.startsWith(MEMBER) ? id.slice(MEMBER.length) : id));
+  const ids = [...fields.keys()].map((name) => plainOf(idOf(name)));
   return new Set([...new Set(ids)].map((id) => nameOf(Buffer.from(id, "latin1"))));
 }
 
@@ -55,8 +57,7 @@ const putOf = (id, value, ttl) => ({
 
 /** @type {(fields: ReadonlyMap<Bytes, Bytes> | Record<string, Bytes>, ttl: number) => Change[]} */
 export function putsOfMap (fields, ttl) {
-  const plain = Object.prototype.toString.call(fields) === "[object Object]";
-  if (!(fields instanceof Map) && !plain) refuse("fields", "a Map or an object", fields);
+  if (!(fields instanceof Map) && !isObject(fields)) refuse("fields", "a Map or an object", fields);
   const pairs = fields instanceof Map ? [...fields] : Object.entries(fields);
   const values = new Map(pairs.map(([name, value]) => [idOf(name), value]));
   return [...values].map(([id, value]) => putOf(id, value, ttl));
@@ -69,7 +70,7 @@ export const putsOfSet = (members, ttl) =>
 /** Deletes of those of the fields that the answer has, in either spelling.
  *  @type {(ids: Set<string>, answer: import("./index.js").Answer) => Change[]} */
 export function deletesOf (ids, { fields }) {
-  const wanted = new Set([...ids].flatMap(spellingsOf));
+  const wanted = new Set([...ids].flatMap((id) => spellingsOf(id)));
   return [...fields.keys()].map((name) => idOf(name)).filter((id) => wanted.has(id))
     .map((id) => ({ op: "delete", field: Buffer.from(id, "latin1") }));
 }
@@ -90,7 +91,7 @@ export async function drain (key, changes, options, send, putIds = new Map()) {
   for (let most = CHANGES; changes.length > 0;) {
     const next = changes.slice(0, most);
     const place = `${changes.length} ${next.length}`;
-    const putId = putIds.get(place) ?? randomBytes(PUT_ID_BYTES);
+    const putId = putIds.get(place) ?? newPutId();
     putIds.set(place, putId);
     const { changes: part, ...common } = writeRequest(key, next, { ...options, putId });
     try {

@@ -2,10 +2,9 @@
  *
  *      import { Client } from "cartwheel";
  *
- *      const client = new Client(["tcp://127.0.0.1:7101"], { resolve: "newest" });
+ *      await using client = new Client(["tcp://127.0.0.1:7101"], { resolve: "newest" });
  *      await client.set("greeting", "hello");
  *      console.log((await client.get("greeting")).text);
- *      client.close();
  *
  *  `put` replaces only the versions that its `context` covers. Other values remain as siblings
  *  until the application merges them, so no write is lost. `set` reads first and replaces what it
@@ -47,6 +46,8 @@ export interface Reply<Count = number> {
   hasFields?: boolean;
   /** For a get: only fallbacks have answered. */
   noOwner?: boolean;
+  /** The reply rests on owners that may lack acknowledged writes (consistency.md). */
+  catchingUp?: boolean;
   /** With the option `explain`: what each replica did. */
   explain?: Array<Record<string, unknown>>;
 }
@@ -108,7 +109,13 @@ export type Resolver = (key: string | Buffer, field: string | Buffer | null, val
  *  all siblings, so the next write replaces them. A read stores nothing. */
 export type Resolve = Resolver | "newest" | false;
 
-export interface LockOptions {
+export interface Abortable {
+  /** Ends the call at once. If it has sent a write, it rejects with `unknown`, whose `cause` is the
+   *  signal's reason. Otherwise it rejects with that reason, and never sends one. */
+  signal?: AbortSignal | undefined;
+}
+
+export interface LockOptions extends Abortable {
   /** Seconds until the lock ends by itself; 30 by default. */
   ttl?: Numeric;
   /** Milliseconds to wait while another client holds it; 5000 by default. 0 makes one try, and
@@ -123,10 +130,10 @@ export interface Lock {
   readonly revision: number;
   /** Makes the lock end in `ttl` seconds from now; by default, that of `withLock`. Rejects with
    *  `lock_lost` if the lock has ended. */
-  extend (ttl?: Numeric): Promise<void>;
+  extend (ttl?: Numeric, options?: Abortable): Promise<void>;
 }
 
-export interface Options {
+export interface Options extends Abortable {
   /** Limits the whole call, with all retries, from the moment it leaves the client's queue. The
    *  default is the client's. A reply that arrives while the event loop is blocked still counts.
    *  A call of a batch that has overloaded the nodes returns to the queue, and gets that time back. */
@@ -234,6 +241,37 @@ export interface Traffic {
   failovers: number;
 }
 
+/** What the channel `cartwheel:call` of node:diagnostics_channel publishes when a call has ended.
+ *  The calls that a subscriber makes before it returns are not reported. */
+export interface CallReport {
+  /** The method's name. */
+  op: string;
+  /** Null for `keys` and `ask`. Keys are often session ids, so think twice before you log one. */
+  key: Bytes | null;
+  /** `ok`, `not_found`, `changed` for a `create` that resolves to null, or the status of the call's
+   *  error. `aborted` stands for the reason of its signal, and `error` for any other exception. */
+  status: string;
+  /** In ms, with the wait for a turn, the body of a `withLock`, and the loop over `keys`. */
+  duration: number;
+  /** The endpoint that has served the call, or else the last one tried. */
+  node: string | null;
+  /** Of all its requests. A `set` reads and writes, so it has two at least. */
+  tries: number;
+}
+
+/** The constructor describes these. */
+export interface ClientOptions {
+  timeout?: Numeric;
+  direct?: boolean;
+  discovery?: boolean;
+  token?: string;
+  certificate?: string;
+  serverKeys?: string[];
+  logger?: { warn (sentence: string): void } | null;
+  queueTimeout?: Numeric;
+  resolve?: Resolve;
+}
+
 /** The release of this package. */
 export const version: string;
 
@@ -263,7 +301,12 @@ export class CartwheelError extends Error {
  *
  *  Calls may be concurrent. Up to 256 are in flight, fewer with large values, on one connection to
  *  each node. A failed call rejects with a CartwheelError. An idle client does not keep the process
- *  alive. A worker thread may end at any time, also during a call. */
+ *  alive. A worker thread may end at any time, also during a call.
+ *
+ *  Calls on one key take effect in the order in which they were made: a call waits until the earlier
+ *  ones have ended. Reads still overlap with reads, increments without a `ttl` with each other, and
+ *  writes with those of different fields. That wait counts against `queueTimeout`, and not against
+ *  `timeout`. A write that has ended as `unknown` may still take effect later. */
 export class Client {
   /** An endpoint is `[tcp://]HOST[:PORT]`, and the default port is 7101. Give several as an array,
    *  or as one text with spaces or commas between them. Without `endpoints`, the client uses
@@ -283,20 +326,21 @@ export class Client {
    *  - `queueTimeout`: a call that has waited so many ms for its turn fails as `overloaded`, and
    *    nothing was sent. By default, calls wait without a limit.
    *  - `resolve`: what `get` and `getFields` do with siblings. `update` still gives `merge` all. */
-  constructor (endpoints?: string | string[], options?: {
-    timeout?: Numeric; direct?: boolean; discovery?: boolean; certificate?: string; serverKeys?: string[];
-    token?: string; logger?: { warn (sentence: string): void } | null; queueTimeout?: Numeric; resolve?: Resolve;
-  });
+  constructor (endpoints?: string | string[], options?: ClientOptions);
+  constructor (options: ClientOptions & { endpoints?: string | string[] });
 
   /** The current counters. */
   readonly traffic: Traffic;
 
   /** Replaces the value of a key or of its `field`: reads it, then puts with the context of that
-   *  read. A value that another client or promise writes in between remains as a sibling. Use
+   *  read. A value that another client writes in between remains as a sibling. Use
    *  `update` for keys with concurrent writers. Without `r`, `strict` and `keepTtl`, it writes even
    *  if too few owners answer the read; what that has missed stays as a sibling. After `unknown`,
    *  call again. */
   set (key: Bytes, value: Bytes, options?: SetOptions): Promise<Answer>;
+
+  /** Like `set`, but stores the value as JSON. A reply's `json()` reads it. */
+  setJson (key: Bytes, value: unknown, options?: SetOptions): Promise<Answer>;
 
   /** Removes a key with all its fields, or only `field`. It reads first, so a concurrent write
    *  survives. Resolves to whether there was anything to remove. A member of a Redis set counts as
@@ -338,6 +382,15 @@ export class Client {
   removeMembers (key: Bytes, members: ReadonlySet<Bytes> | readonly Bytes[],
     options?: Omit<RemoveOptions, "field">): Promise<number>;
 
+  /** The `n` fields with the highest scores, as pairs of name and score, the highest first. Only those
+   *  are downloaded. A field's score is its count, plus its newest value if that is a number. Of equal
+   *  scores, the greater name is first. Members of a Redis sorted set have their plain names.
+   *  Rejects with `unavailable` if no owner answers. */
+  top (key: Bytes, n: Numeric, options?: Omit<Options, "explain"> & { r?: Numeric }): Promise<Array<[string | Buffer, number]>>;
+
+  /** A field's place in the order of `top`: 0 for the highest, or null if it is not there. */
+  rank (key: Bytes, name: Bytes, options?: Omit<Options, "explain"> & { r?: Numeric }): Promise<number | null>;
+
   /** Makes the whole key end in `seconds`, and resolves to whether the key was there. It writes no
    *  value, so it never undoes a `remove`. It replaces the `ttl` of the key's own value; fields
    *  keep theirs. After `unknown`, call again. */
@@ -352,7 +405,7 @@ export class Client {
 
   /** Yields the keys that begin with `prefix`, in no particular order. Keys that are created or
    *  deleted meanwhile may or may not appear. `timeout` applies to each page. */
-  keys (prefix?: Bytes, options?: { timeout?: Numeric }): AsyncGenerator<Buffer, void, undefined>;
+  keys (prefix?: Bytes, options?: Abortable & { timeout?: Numeric }): AsyncGenerator<Buffer, void, undefined>;
 
   /** Reads all live values of a key, or of one field. With `decided`, the read is linearizable. */
   get (key: Bytes, options: GetOptions & Exact & { decided: true }): Promise<Decided<bigint>>;
@@ -391,7 +444,7 @@ export class Client {
    *  concurrent calls one succeeds. After `unknown`, call again; if that gives null, a decided get
    *  shows whose value is there. */
   create (key: Bytes, value: Bytes,
-    options?: Pick<SetOptions, "field" | "ttl" | "timeout">): Promise<Decided | null>;
+    options?: Pick<SetOptions, "field" | "ttl" | "timeout" | "signal">): Promise<Decided | null>;
 
   /** With `atomic`, no other conditional write comes between the read and the put. Only the last
    *  result of `merge` is stored, so it need not be idempotent. If there is none, the reply's `acks`
@@ -402,7 +455,10 @@ export class Client {
    *  concurrent write, so the change must be idempotent. If it returns null or undefined, the key
    *  is unchanged. With a `ttl`, even an unchanged value is written. `keepTtl` keeps the end.
    *  If no owner of the key answers, `merge` may get no siblings although the key has a value. Its
-   *  result then becomes a sibling of that value. */
+   *  result then becomes a sibling of that value.
+   *
+   *  `merge` may call the client, also about this key. Other calls on the key wait for the update, so
+   *  if `merge` awaits one of those, the update ends as `timeout`. */
   update (key: Bytes, merge: Merge,
     options?: Omit<GetOptions, "fields" | "newest" | "resolve" | "times"> & Omit<PutOptions, "context">): Promise<Answer>;
 
@@ -413,14 +469,20 @@ export class Client {
    *  The lock is released when `body` ends, also after an exception. If it was lost meanwhile, the
    *  call rejects with `lock_lost`, unless `body` has thrown. A refused release or `extend` is repeated
    *  for the time-out. A release that no node takes is then only a warning, to the `logger` or else the
-   *  process. The lock is not reentrant. */
+   *  process. The lock is not reentrant. `signal` ends only the wait, and always with its reason. */
   withLock<T> (name: Bytes, options: LockOptions, body: (lock: Lock) => T): Promise<Awaited<T>>;
   withLock<T> (name: Bytes, body: (lock: Lock) => T, options?: LockOptions): Promise<Awaited<T>>;
 
   /** Sends another read-only op, such as `status`, `ring`, `inspect` or `keys`, with the given
    *  fields. Resolves to the whole reply. */
-  ask (op: string, fields?: { timeout?: Numeric; [field: string]: unknown }): Promise<Record<string, unknown>>;
+  ask (op: string, fields?: Abortable & { timeout?: Numeric; [field: string]: unknown }): Promise<Record<string, unknown>>;
 
   /** Closes all connections permanently. A node may still execute a request that was sent. */
   close (): void;
+
+  /** `using` closes the client at the end of the block. */
+  [Symbol.dispose] (): void;
+
+  /** `await using` first waits for the calls under way, but not for a lock's body or a listing. */
+  [Symbol.asyncDispose] (): Promise<void>;
 }

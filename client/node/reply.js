@@ -61,6 +61,7 @@ export function answerOf (request, reply, toCount) {
   }
   if (reply.has_fields === true) found.hasFields = true;
   if (request.only && reply.status === "ok") found[OMITS] = true;
+  if (reply.catching_up === true) found.catchingUp = true;
   if (reply.no_owner === true) found.noOwner = true;
   if (request.fields || request.only || request.changes) {
     found.fields = new Map(fields.map((one) => [nameOf(one.name), valuesOf(one)]));

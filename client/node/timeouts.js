@@ -26,7 +26,9 @@ const { floor, max, min } = Math;
  *  @type {(timeout: number, kind: "read" | "plain" | "once" | "large", size: number, mean: number) => Limits} */
 export function limitsOf (timeout, kind, size, mean) {
   const patience = floor(min(timeout / 3, max(PATIENCE_MIN_MS, min(timeout / 6, PATIENCE_MAX_MS))));
-  const [upload, stuck, half] = [size / UPLOAD_BYTES_A_MS, min(3 * patience / 2, PATIENCE_MAX_MS), timeout / 2].map(floor);
+  const upload = floor(size / UPLOAD_BYTES_A_MS);
+  const stuck = floor(min(3 * patience / 2, PATIENCE_MAX_MS));
+  const half = floor(timeout / 2);
   const hedge = kind === "read" || kind === "plain" ? max(patience, min(3 * mean, half)) : 0;
   return { patience, upload, hedge, stuck: kind === "large" ? max(stuck + 4 * upload, half) : stuck };
 }

@@ -3,8 +3,8 @@
  *  The limit is by number and by bytes, with the rules of client/dispatch/window.h. The size of a read's
  *  reply is estimated from recent calls.
  *
- *  Behind a standing backlog, each call would be late. So the newest call then goes first, unless
- *  it would pass a call on its key, and one of the two writes.
+ *  Behind a standing backlog, each call would be late. So the newest call then goes first. Calls
+ *  that must keep their order do not meet here: order.js holds the later one back.
  *
  *  The C client holds a write back while its socket is full. Here the write's time would run meanwhile.
  *  So large writes have a window of their own, which begins small, like TCP's slow start.
@@ -35,7 +35,6 @@ const placesOf = (count, bytes) => Math.max(count, Math.floor(bytes / PLACE_BYTE
 class Queue {
   #items = [];
   #first = 0; // shifting a long array would move all of it
-  writes = 0;
 
   push (waiter) { this.#items.push(waiter); }
 
@@ -66,16 +65,18 @@ export class Turns {
   #budgetSpentUntil = 0;
   #usual = 0; // mean bytes of a call
   #heardAt = -Infinity; // when any node last replied
+  #missedAt = -Infinity; // when a request last ran out of tries
   #waiting = new Queue();
-  #byKey = new Map(); // a Queue for each key with waiting calls
   #resends = []; // calls that have begun, and wait for room again
   #servedAt = -Infinity;
   #passes = 0;
-  #patience;
   #timer = null;
 
   /*  A call that waits for `patience` ms fails. */
-  constructor (patience = Infinity) { this.#patience = patience; }
+  constructor (patience = Infinity) { this.patience = patience; }
+
+  /*  The error of such a call. */
+  get overdue () { return new CartwheelError("overloaded", `the call waited ${this.patience} ms for its turn; nothing was sent`); }
 
   get #places () { return placesOf(this.#flying, this.#bytes); }
 
@@ -98,49 +99,41 @@ export class Turns {
     if (turn.sends >= LARGE_BYTES) this.#uploads.add(turn);
   }
 
-  /*  Takes { sends: bytes, reads: whether the reply has values, key, writes }. Returns a promise
+  /*  Takes { sends: bytes, reads: whether the reply has values }. Returns a promise
    *  if the call must wait. If that is rejected, the call has no place to release. */
   take (turn) {
     turn.since = now();
     if (this.#hasRoom && this.#resends.length === 0 && !this.#waiting.oldest) return this.#begin(turn);
     return new Promise((resolve, reject) => {
-      const waiter = { turn, resolve, reject, name: turn.key?.toString("latin1") ?? "", left: false };
-      if (!this.#byKey.has(waiter.name)) this.#byKey.set(waiter.name, new Queue());
-      const others = this.#byKey.get(waiter.name);
-      others.push(waiter);
-      others.writes += Boolean(turn.writes);
-      this.#waiting.push(waiter);
+      this.#waiting.push(turn.waiter = { turn, resolve, reject, left: false });
       if (this.#timer === null) this.#expire();
     });
   }
 
-  #remove (waiter) {
-    const others = this.#byKey.get(waiter.name);
+  /*  Fails a call, if it waits in the queue. */
+  cancel (turn, error) {
+    const { waiter } = turn;
+    if (!waiter || waiter.left) return;
     waiter.left = true;
-    others.writes -= Boolean(waiter.turn.writes);
-    if (!others.oldest) this.#byKey.delete(waiter.name);
+    waiter.reject(error);
   }
 
   /*  Fails the calls that have waited too long. The calls in flight keep the process alive. */
   #expire () {
     this.#timer = null;
-    for (let waiter; this.#patience < Infinity && (waiter = this.#waiting.oldest);) {
-      const left = waiter.turn.since + this.#patience - now();
+    for (let waiter; this.patience < Infinity && (waiter = this.#waiting.oldest);) {
+      const left = waiter.turn.since + this.patience - now();
       if (left > 0) {
         this.#timer = new Timer(left, () => this.#expire());
         return;
       }
-      this.#remove(waiter);
-      waiter.reject(new CartwheelError("overloaded", `the call waited ${this.#patience} ms for its turn; nothing was sent`));
+      this.cancel(waiter.turn, this.overdue);
     }
   }
 
   #choose () {
     const { oldest, newest } = this.#waiting;
-    const time = now();
-    if (!this.stands || time > this.#heardAt + QUIET_MS || ++this.#passes % OLDEST_SHARE === 0) return oldest;
-    const others = this.#byKey.get(newest.name);
-    return others.writes > 0 ? others.oldest : newest;
+    return !this.stands || now() > this.#heardAt + QUIET_MS || ++this.#passes % OLDEST_SHARE === 0 ? oldest : newest;
   }
 
   /*  Releases a finished call's place. */
@@ -155,19 +148,21 @@ export class Turns {
     }
     while (this.#hasRoom && this.#waiting.oldest) {
       const next = this.#choose();
-      this.#remove(next);
+      next.left = true;
       this.#begin(next.turn);
       next.resolve();
     }
   }
 
-  /*  Runs a call in its turn. It fails if no node has replied for `hopelessMs` while it waited. */
-  async hold (turn, hopelessMs, run) {
+  /*  Runs a call in its turn. It fails if other calls have got no reply for `hopelessMs` while it waited.
+   *  `since` is the start of that wait, if it has begun elsewhere. */
+  async hold (turn, hopelessMs, run, since) {
     const wait = this.take(turn);
     if (wait) await wait; // otherwise the request is sent synchronously
     turn.waited = 0;
     try {
-      if (now() >= Math.max(turn.since, this.#heardAt) + hopelessMs) {
+      const quietSince = Math.max(since ?? turn.since, this.#heardAt);
+      if (this.#missedAt > quietSince && now() >= quietSince + hopelessMs) {
         throw new CartwheelError("no_node", `no node answered any call for ${hopelessMs} ms, while this one waited for its turn; nothing was sent`);
       }
       return await run(turn);
@@ -204,6 +199,7 @@ export class Turns {
   }
 
   heard () { this.#heardAt = now(); }
+  missed () { this.#missedAt = now(); }
 
   /*  Records a successful try: the bytes of its request and of its reply, its start and deadline,
    *  and the bytes that its call sends in all. */

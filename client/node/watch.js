@@ -17,7 +17,7 @@
  *  @property {number} [size] of a write's values
  *  @property {number} [pace] of a large write, whose `arrival` grows by its upload when it is sent
  *  @property {number} [queued] as in timeouts.js, once such a write is sent
- *  @property {number} sent
+ *  @property {number} sent when the request was sent; until then it is absent
  *  @property {boolean} [bound] The try keeps its connection from being replaced.
  *  @property {number} [moved] when the node last answered an earlier try
  *  @property {number} [probed]

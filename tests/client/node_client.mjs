@@ -7,6 +7,7 @@ import { createServer } from "node:net";
 import { mock } from "node:test";
 import { CartwheelError, Client } from "../../client/node/index.js";
 import { Turns } from "../../client/node/turns.js";
+import { table } from "./node/scripted.mjs";
 
 const VALUE_LIMIT = 2 ** 20; // limits/value
 const [, , part, endpoint] = process.argv;
@@ -56,7 +57,7 @@ const parts = {
     const calls = {
       get: [], exists: [], remove: [], getFields: [], members: [], keys: [], add: [1], set: ["x"], put: ["x"],
       update: [() => "x"], setFields: [{ tea: "x" }], addMembers: [["x"]], removeFields: [["tea"]], removeMembers: [["tea"]],
-      expire: [1], persist: [], ttl: [], write: [[{ op: "add" }]],
+      top: [1], rank: ["tea"], setJson: [1], expire: [1], persist: [], ttl: [], write: [[{ op: "add" }]],
     };
     await client.setFields("cart", { milk: "1", tea: "2" }, { timeout: 10000 });
     const read = () => client.get("cart", { fields: true, timeout: 10000, w: undefined });
@@ -69,6 +70,7 @@ const parts = {
     for (const call of Object.keys(calls)) {
       for (const wrong of ["milk", 1, null, ["milk"], new Map(), () => {}]) await refused("options", call, wrong);
       for (const name of ["EX", "feild", "put_id"]) await refused(name, call, { [name]: "milk" });
+      await refused("signal", call, { signal: new AbortController() });
       await refused("arguments", call, {}, "milk");
     }
     await refused("newest", "update", { newest: true });
@@ -89,6 +91,10 @@ const parts = {
     for (const wrong of [{ timeOut: 5 }, { direct: "maybe" }, { logger: console.log }, { serverKeys: "" }]) {
       assert.throws(() => new Client(endpoint, wrong), new RegExp(`TypeError: ${Object.keys(wrong)}: `));
     }
+    assert.throws(() => new Client(endpoint, { endpoints: endpoint }), /TypeError: endpoints: /);
+    assert.throws(() => new Client({ timeOut: 5 }), /TypeError: timeOut: /);
+    await using named = new Client({ endpoints: [endpoint], timeout: 10000 });
+    assert.equal(await named.exists("shared"), true);
     assert.throws(() => new Client(endpoint, endpoint), /TypeError: options: /);
   },
 
@@ -184,6 +190,27 @@ const parts = {
     assert.deepEqual([sold.count, sold.values.length], [-58, 0]);
     assert.equal((await client.get("warm")).count, undefined);
     await assert.rejects(() => client.add("sold", 0.5), /amount/);
+  },
+
+  /*  Calls on one key take effect in the order in which they were made. */
+  async order (client) {
+    assert.equal((await Promise.all([client.add("logins"), client.expire("logins", 600), client.ttl("logins")]))[2] <= 600, true);
+    const sets = Array.from({ length: 20 }, (_, number) => client.set("session", `${number}`));
+    assert.equal(`${(await client.get("session")).values}`, "19");
+    await Promise.all(sets);
+  },
+
+  /*  The table "ranks" of cases.json. */
+  async ranks (client) {
+    const raw = (text) => Buffer.from(text, "latin1");
+    for (const { name: key, values = {}, counts = {}, top, rank } of table("ranks")) {
+      for (const [field, value] of Object.entries(values)) await client.put(key, value, { field: field ? raw(field) : null });
+      for (const [field, count] of Object.entries(counts)) await client.add(key, count, { field: field ? raw(field) : null });
+      for (const [n, pairs] of top) {
+        assert.deepEqual(await client.top(key, n), pairs.map(([name, score]) => [name, { inf: Infinity, "-inf": -Infinity }[score] ?? score]), key);
+      }
+      for (const [name, place] of Object.entries(rank)) assert.equal(await client.rank(key, name), place, `${key}: ${name}`);
+    }
   },
 
   /*  Each field of a key has values and a count of its own, and a remove takes all of them. */

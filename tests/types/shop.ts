@@ -63,6 +63,16 @@ async function everyday (): Promise<string> {
   return `${stored.value?.toString() ?? version} ${gone} ${client.traffic.failovers}`;
 }
 
+async function modern (signal: AbortSignal): Promise<number | null> {
+  await using shop = new Client({ endpoints: "127.0.0.1", queueTimeout: 1000 });
+  using plain = new Client({ timeout: 500 });
+  console.log((await plain.setJson("user", { name: "anna" }, { signal })).catchingUp);
+  for (const [name, score] of await shop.top("sold", 10, { signal })) console.log(`${name}`, score + 1);
+  // @ts-expect-error: a controller is no signal
+  await shop.get("cart", { signal: new AbortController() });
+  return shop.rank("sold", "Emma");
+}
+
 async function wrong (): Promise<void> {
   // @ts-expect-error: a value is bytes
   await client.put("cart", 5);
@@ -91,4 +101,5 @@ async function wrong (): Promise<void> {
 }
 
 await add(Buffer.from("cart"), "eggs").then(resolving).then(everyday).then(wrong).finally(() => client.close());
+await modern(AbortSignal.timeout(1000));
 secure.close();

@@ -18,8 +18,8 @@ export const sell = (client, hour, title, copies) =>
   client.add(hour, copies, { field: title, ttl: KEPT_SECONDS });
 
 const key = thisHour(randomUUID());
-const shop = new Client(undefined, { timeout: 10000 });
-const kiosk = new Client(undefined, { timeout: 10000 });
+await using shop = new Client({ timeout: 10000 });
+await using kiosk = new Client({ timeout: 10000 });
 await Promise.all([
   sell(shop, key, "Emma", 2),
   sell(kiosk, key, "Dracula", 3),
@@ -27,8 +27,5 @@ await Promise.all([
   sell(shop, key, "Dracula", -1), // a return
 ]);
 
-const { counts } = await shop.get(key, { fields: true });
-for (const [title, sold] of [...counts].sort((a, b) => b[1] - a[1])) console.log(`${sold} ${title}`);
+for (const [title, sold] of await shop.top(key, 10)) console.log(`${sold} ${title}`);
 await shop.remove(key); // a reset: a sale at the same moment would stay
-shop.close();
-kiosk.close();

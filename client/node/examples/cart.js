@@ -28,8 +28,8 @@ const items = (cart) => left(cart).map((line) => line.slice(1).split(" ")[0]).jo
 
 const endpoints = process.argv.length > 2 ? process.argv.slice(2) : [process.env.CARTWHEEL_NODE ?? "tcp://127.0.0.1:7101"];
 const options = { resolve: (_key, _field, siblings) => unite(siblings) };
-const phone = new Client(endpoints, options);
-const laptop = new Client(endpoints.toReversed(), options);
+await using phone = new Client(endpoints, options);
+await using laptop = new Client(endpoints.toReversed(), options);
 
 let cart = await phone.update(key, (siblings) => unite(siblings, putIn("milk", "bread")));
 console.log("the phone fills a cart:", items(cart.value));
@@ -45,5 +45,3 @@ console.log("the store keeps", (await phone.get(key)).values.length, "carts");
 
 cart = await laptop.get(key);
 console.log("whoever looks next unites them:", items(cart.value));
-phone.close();
-laptop.close();

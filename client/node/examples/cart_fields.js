@@ -18,8 +18,8 @@ export async function contents (client, cart) {
 }
 
 const key = `cart/${randomUUID()}`;
-const phone = new Client(undefined, { timeout: 10000 });
-const laptop = new Client(undefined, { timeout: 10000 });
+await using phone = new Client({ timeout: 10000 });
+await using laptop = new Client({ timeout: 10000 });
 await choose(phone, key, { milk: "1", bread: "1" });
 console.log("cart:", await contents(phone, key));
 
@@ -30,5 +30,3 @@ await laptop.write(key, ["milk", "bread"].map((field) => ({ op: "delete", field 
 console.log("the phone wants 6 eggs and 3 milk, while the laptop removes milk and bread");
 console.log("cart:", await contents(laptop, key));
 await laptop.remove(key);
-phone.close();
-laptop.close();

@@ -34,7 +34,7 @@ function usePrinter (holder, lock) {
   console.log(holder, lock.revision === highest ? "prints" : "is fenced off");
 }
 
-const office = new Client(undefined, { timeout: 10000 });
+await using office = new Client({ timeout: 10000 });
 const room = randomUUID();
 const annas = await acquire(office, room, "anna");
 usePrinter("anna", annas);
@@ -42,4 +42,3 @@ usePrinter("ben", await acquire(office, room, "ben"));
 if (annas) await release(office, room, annas);
 usePrinter("ben", await acquire(office, room, "ben"));
 usePrinter("anna", annas);
-office.close();

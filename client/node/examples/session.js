@@ -31,10 +31,9 @@ export const logOut = (client, token) => client.remove(`session/${token}`);
 /** @param {string | null} user */
 const greet = (user) => console.log(user ? `hello, ${user}` : "please log in");
 
-const shop = new Client(undefined, { timeout: 10000 });
+await using shop = new Client({ timeout: 10000 });
 const cookie = await logIn(shop, "anna");
 greet(await visit(shop, cookie));
 greet(await visit(shop, cookie));
 await logOut(shop, cookie);
 greet(await visit(shop, cookie));
-shop.close();

@@ -17,10 +17,9 @@ export async function sell (client, article, wanted) {
   return acks > 0;
 }
 
-const shop = new Client(undefined, { timeout: 10000 });
+await using shop = new Client({ timeout: 10000 });
 const book = randomUUID();
 await shop.create(`stock/${book}`, "3");
 for (const copies of [2, 2, 1]) {
   console.log(`${copies} wanted:`, await sell(shop, book, copies) ? "sold" : "too few left");
 }
-shop.close();

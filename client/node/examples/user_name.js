@@ -15,9 +15,8 @@ export async function register (client, name, account) {
   return holder.value?.toString() === account;
 }
 
-const shop = new Client(undefined, { timeout: 10000 });
+await using shop = new Client({ timeout: 10000 });
 const wanted = `anna${randomUUID()}`;
 for (const who of ["17", "18", "17"]) {
   console.log(`account ${who}:`, await register(shop, wanted, who) ? "has the name" : "too late");
 }
-shop.close();

@@ -200,6 +200,30 @@ test("set, remove and exists read first", async () => {
   }
 });
 
+test("a reply shows that its owners catch up", async () => {
+  for (const [call, reply] of [[get, found()], [(client) => client.put("k", "v", { ifUnchanged: FIRST.tag }), { ...STORED, ...SECOND }]]) {
+    assert.equal((await run(call, [reply])).end.catchingUp, undefined);
+    assert.equal((await run(call, [{ ...reply, catching_up: true }])).end.catchingUp, true);
+  }
+});
+
+test("setJson stores what has a JSON form, and refuses the rest", async () => {
+  const { end, sent } = await run((client) => client.setJson("k", { a: [1, "\ud800"] }, { ttl: 5 }), [found(), STORED]);
+  assert.deepEqual([end.json(), sent("value")[1], sent("ttl")[1]], [{ a: [1, "\ud800"] }, '{"a":[1,"\\ud800"]}', 5]);
+  for (const wrong of [undefined, Object, 1n, new Map(), Promise.resolve()]) {
+    assert.match((await run((client) => client.setJson("k", wrong), [])).end.message, /^value: /);
+  }
+});
+
+test("top and rank refuse a reply that lacks the ranks, or that no owner has given", async () => {
+  const fields = [{ name: bytes("a"), values: [], count: 1 }];
+  for (const call of [(client) => client.top("k", 1), (client) => client.rank("k", "a")]) {
+    assert.equal((await run(call, [found([], { fields, omitted: [0] })])).status, "internal");
+    assert.equal((await run(call, [found([], { no_owner: true })])).status, "unavailable");
+  }
+  assert.match((await run((client) => client.top("k", -1), [])).end.message, /^n: /);
+});
+
 test("the time left is rounded up", async () => {
   for (const [more, end] of [[{ ttl_ms: 1 }, 1], [{ ttl_ms: 1000 }, 1], [{ ttl_ms: 1001 }, 2], [{}, Infinity], [{ status: "not_found" }, null]]) {
     assert.equal((await run((client) => client.ttl("k"), [{ status: "ok", ...more }])).end, end);
@@ -253,6 +277,6 @@ test("no set of a batch fails for its wait in the queue", async (t) => {
 });
 
 test("a merge may make calls, however many updates run", async () => {
-  const updates = (client) => Promise.all(Array.from({ length: 300 }, () => client.update("k", () => get(client).then(() => null))));
+  const updates = (client) => Promise.all(Array.from({ length: 300 }, (_, index) => client.update(`k${index}`, () => get(client).then(() => null))));
   assert.equal((await run(updates, Array(600).fill(found()))).status, "ok");
 });

@@ -72,6 +72,42 @@ test("a gathered write is not in doubt, keeps its bytes, and its time has not be
   }
 });
 
+test("an aborted write is unknown if it was sent, and else is never sent", async (t) => {
+  const seen = [];
+  const client = new Client(await listen(t, ({ op, key, again }) => {
+    if (key) seen.push(`${op} ${Buffer.from(key)}${again ? " again" : ""}`);
+    return op === "ping" || again ? { ...STORED, bundles: 64 } : null;
+  }), { timeout: 60000, discovery: false });
+  t.after(() => client.close());
+  const ends = (calls) => {
+    const stop = new AbortController();
+    const all = calls({ signal: stop.signal }).map((call) => call.catch((error) => [error.status ?? error, error.cause]));
+    stop.abort("enough");
+    return Promise.all(all);
+  };
+  const [putId, unsent] = [Buffer.alloc(16), ["enough", undefined]];
+  assert.deepEqual(await ends((options) => [client.put("unconnected", "v", options)]), [unsent]);
+  await client.ask("ping");
+  assert.deepEqual(await ends((options) => [client.put("sent", "v", { ...options, putId }), client.put("gathered", "v", options)]),
+    [["unknown", "enough"], unsent]);
+  await client.put("sent", "v", { putId });
+  assert.deepEqual([seen, client.traffic.failovers], [["put sent", "put sent again"], 0]);
+});
+
+test("an aborted call that has only read is not unknown, and makes no write", async (t) => {
+  for (const call of [(client, options) => client.set("k", "v", options), (client, options) => client.add("k", 1, options)]) {
+    const [stop, ops] = [new AbortController(), []];
+    const client = new Client(await listen(t, ({ op }) => {
+      if (ops.push(op) === 1) stop.abort();
+      return { ...found(), ...op === "add" && { count: 0 }, ticket: Buffer.from("t") };
+    }), { timeout: 60000, discovery: false });
+    t.after(() => client.close());
+    await assert.rejects(call(client, { signal: stop.signal }), { name: "AbortError" });
+    for (let round = 0; round < 2; round++) await client.ask("ring");
+    assert.deepEqual(ops.slice(1).filter((op) => op !== "ping"), ["ring", "ring"]);
+  }
+});
+
 test("a member that refuses its greeting keeps its connection, and does not serve", async (t) => {
   const greeted = [];
   const link = new Link(await listen(t, (_, connection) => greeted.push(connection) && refusal("unavailable")), "learned");

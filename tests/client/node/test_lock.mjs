@@ -64,6 +64,15 @@ test("the release waits for an extension, and a later one fails", async () => {
   await assert.rejects(kept.extend(), { status: "lock_lost" });
 });
 
+test("a signal ends the wait or an extension, and the lock is still released", async () => {
+  const aborts = (stop) => () => stop.abort("enough") ?? stored(2);
+  const [early, late] = [new AbortController(), new AbortController()];
+  const { end } = await run((client) => client.withLock("k", { signal: early.signal }, assert.fail).catch(String), [aborts(early)]);
+  assert.equal(end, "enough");
+  const body = (lock) => late.abort("enough") ?? lock.extend(5, { signal: late.signal }).catch(String);
+  assert.deepEqual(await locked([FREE, stored(2), stored(3)], body, { signal: late.signal }), ["enough", "get put1 delete2", 0]);
+});
+
 test("a wrong argument is named", async () => {
   for (const [name, ...rest] of [["ttl", { ttl: 0 }, Object], ["wait", { wait: -1 }, Object], ["body", {}], ["field", Object, { field: "f" }]]) {
     assert.match((await run((client) => client.withLock("k", ...rest), [])).end.message, new RegExp(`^${name}: `));

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-# short: OneNode.test_adds OneNode.test_fields
+# short: OneNode.test_adds OneNode.test_fields OneNode.test_ranks
 """test_node_client.py - what the Node client has to do beyond tests/client/cases.json: its arguments, a program that computes, large
 values and many promises (tests/client/node_client.mjs), nodes that shed load, and IPv6.
 """
@@ -79,6 +79,12 @@ class OneNode(ClusterCase):
                 self.cluster[0].restart()
                 self.cluster.wait_ready()
         self.carry_out("exact")
+
+    def test_calls_on_a_key_keep_their_order(self):
+        self.carry_out("order")
+
+    def test_ranks(self):
+        self.carry_out("ranks")
 
     def test_fields(self):
         self.carry_out("fields")

@@ -116,15 +116,14 @@ test("waiting calls begin in their order", async () => {
   }
 });
 
-/*  Returns the order in which calls begin after this wait. One that writes has its key in upper case. */
+/*  Returns the order in which calls begin after this wait. */
 async function order (t, calls, waitMs) {
   let time = 0;
   const clock = t.mock.method(performance, "now", () => time);
   const [turns, begun] = [new Turns(), []];
   const first = { sends: 2 ** 22 };
   turns.take(first);
-  const ends = calls.map((name) => turns.hold(
-    { ...first, key: Buffer.from(name[0].toLowerCase()), writes: name[0] < "a" }, Infinity, () => begun.push(name)));
+  const ends = calls.map((name) => turns.hold({ ...first }, Infinity, () => begun.push(name)));
   time = waitMs;
   turns.heard();
   turns.end(first);
@@ -133,11 +132,9 @@ async function order (t, calls, waitMs) {
   return begun;
 }
 
-test("new calls pass a standing backlog, but on one key only reads pass each other", async (t) => {
+test("new calls pass a standing backlog", async (t) => {
   assert.deepEqual(await order(t, [..."abc"], 200), [..."abc"]);
   assert.deepEqual(await order(t, [..."abcdefghij"], 300), [..."jihgfedacb"]);
-  assert.deepEqual(await order(t, ["a1", "a2", "a3"], 300), ["a3", "a2", "a1"]);
-  assert.deepEqual(await order(t, ["b", "a1", "A2", "A3", "a4"], 300), ["a1", "A2", "A3", "a4", "b"]);
 });
 
 test("the failures of one round trip count once, and time-outs leave more room", (t) => {
