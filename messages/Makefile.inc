@@ -32,6 +32,7 @@ libmessages_a_SOURCES = \
 	%D%/patch.c %D%/patch.h \
 	%D%/purge_cause.h \
 	%D%/reason.c %D%/reason.h \
+	%D%/record_field.c %D%/record_field.h \
 	%D%/request.c %D%/request.h \
 	%D%/secret_text.c %D%/secret_text.h \
 	%D%/skim.c %D%/skim.h \

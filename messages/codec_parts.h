@@ -1,5 +1,5 @@
-/*  codec_parts.h - internals that the codec's files share with request.c. No other file includes
- *  it.
+/*  codec_parts.h - internals that the codec's files share with request.c and record_field.c. No
+ *  other file includes it.
  */
 #ifndef CARTWHEEL_CODEC_PARTS_H
 #define CARTWHEEL_CODEC_PARTS_H

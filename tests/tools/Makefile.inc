@@ -1,7 +1,8 @@
 ##  Makefile.inc - the tests of tools/, and the mistakes that those of imports have to find
 
 tools_test_libraries = $(tools_libraries) $(criterion_libraries)
-EXTRA_DIST += %D%/broken \
+EXTRA_DIST += %D%/answers.h \
+	%D%/broken \
 	%D%/broken.sh \
 	%D%/cases.h \
 	%D%/command_line.h \

@@ -2,6 +2,7 @@
 
 libtools_a_SOURCES += \
 	%D%/broadcast.c %D%/broadcast.h \
+	%D%/callee.c %D%/callee.h \
 	%D%/cluster_monitor.c %D%/cluster_monitor.h \
 	%D%/cmd_shell.c \
 	%D%/command.c %D%/command.h %D%/command_output.c \

@@ -41,12 +41,17 @@ uint64_t *node_view_ids (const status_reply_t *status, node_view_by_t by)
     return ids;
 }
 
-const member_status_t *node_view_own (const status_reply_t *status)
+const member_status_t *node_view_find (const status_reply_t *status, bytes_t name)
 {
     for (size_t i = 0; i < status->members.count; i++)
-        if (bytes_equal (status->members.items[i].name, status->node))
+        if (bytes_equal (status->members.items[i].name, name))
             return &status->members.items[i];
     return NULL;
+}
+
+const member_status_t *node_view_own (const status_reply_t *status)
+{
+    return node_view_find (status, status->node);
 }
 
 bool node_view_is_gone (const member_status_t *member)

@@ -6,6 +6,8 @@
 
 #include "core/machines.h"
 
+/*  Returns the first member of that name, or NULL. */
+const member_status_t *node_view_find (const status_reply_t *status, bytes_t name);
 /*  Returns the member that has sent the reply, or NULL if it is not listed. */
 const member_status_t *node_view_own (const status_reply_t *status);
 /*  Returns true if the member has left, or was removed. */

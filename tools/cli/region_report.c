@@ -1,7 +1,9 @@
 /*  region_report.c - see region_report.h. */
 #include "region_report.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "messages/memory.h"
 #include "tools/common/print.h"
@@ -137,105 +139,86 @@ void region_report_note (FILE *out, const status_reply_t *status)
     s_note_losses (out, status, false);
 }
 
-void region_report_mark (json_t *view, const status_reply_t *status)
-{
-    for (size_t i = 0; i < status->regions.count; i++)
-        json_object_set_new (json_array_get (json_object_get (view, "regions"), i), "can_lose",
-                             json_boolean (s_can_lose (status, &status->regions.items[i])));
-}
-
 /* ---- all members' views ---- */
 
-static json_int_t s_number (const json_t *map, const char *field)
+static region_row_t s_merge (const status_reply_t *view, const region_status_t *region,
+                             const replies_t *replies)
 {
-    return json_integer_value (json_object_get (map, field));
-}
-
-static const char *s_name (const json_t *map)
-{
-    const char *name = json_string_value (json_object_get (map, "name"));
-    return name ? name : "";
-}
-
-/*  Returns a reply's entry for the region, or NULL. */
-static const json_t *s_reported (const json_t *reply, const json_t *name)
-{
-    size_t i;
-    json_t *region;
-    json_array_foreach (json_object_get (reply, "regions"), i, region)
-    {
-        if (json_equal (json_object_get (region, "name"), name))
-            return region;
-    }
-    return NULL;
-}
-
-static void s_merge (json_t *region, const json_t *view, const json_t *replies)
-{
-    size_t i;
-    json_t *member, *name = json_object_get (region, "name");
-    json_int_t max = s_number (region, "lag");
-    bool known = true;
-    if (s_number (region, "nodes") == 0) /* its slots are open, but vacant */
-        json_object_set_new (region, "n", json_integer (0));
-    json_array_foreach (json_object_get (view, "members"), i, member)
-    {
-        if (json_equal (json_object_get (member, "name"), json_object_get (view, "node")))
+    region_row_t row = {*region, .lag_known = true, .can_lose = s_can_lose (view, region)};
+    if (region->nodes == 0) /* its slots are open, but vacant */
+        GIVE (region_status, &row.region, n, 0);
+    for (size_t i = 0; i < view->members.count && view->regions.count > 1; i++) {
+        const member_status_t *member = &view->members.items[i];
+        if (bytes_equal (member->name, view->node))
             continue;
-        const json_t *its = s_reported (json_object_get (replies, s_name (member)), name);
-        bool inside = json_equal (json_object_get (member, "region"), name);
-        max = s_number (its, "lag") > max ? s_number (its, "lag") : max;
-        known &= its != NULL ? s_number (its, "n") > 0 || s_number (region, "n") == 0
-                             : inside || s_number (region, "replicas") == 0;
+        const answer_t *reply = replies_find (replies, member->name);
+        const region_status_t *its =
+            reply ? region_report_find (&reply->status, region->name) : NULL;
+        row.region.lag = MAX (row.region.lag, its ? its->lag : 0);
+        row.lag_known &= its ? its->n > 0 || row.region.n == 0
+                             : bytes_equal (member->region, region->name) || region->replicas == 0;
     }
-    json_object_set_new (region, "lag", known ? json_integer (max) : json_null ());
-    json_object_set_new (region, "lag_least", json_integer (max));
+    return row;
 }
 
-json_t *region_report_merge (const json_t *view, const json_t *replies)
+region_rows_t region_report_merge (const status_reply_t *view, const replies_t *replies)
 {
-    json_t *regions = json_deep_copy (json_object_get (view, "regions"));
-    for (size_t i = 0; i < json_array_size (regions); i++)
-        s_merge (json_array_get (regions, i), view, replies);
+    region_rows_t rows = {.items = memory_new (view->regions.count, sizeof *rows.items)};
+    for (; rows.count < view->regions.count; rows.count++)
+        rows.items[rows.count] = s_merge (view, &view->regions.items[rows.count], replies);
+    return rows;
+}
+
+/* ---- output ---- */
+
+json_t *region_report_json (region_rows_t rows)
+{
+    json_t *regions = json_array ();
+    for (size_t i = 0; i < rows.count; i++) {
+        const region_row_t *row = &rows.items[i];
+        json_t *region = print_json_record (&region_status_schema, &row->region);
+        json_t *lag = json_integer ((json_int_t) row->region.lag);
+        json_object_set_new (region, "can_lose", json_boolean (row->can_lose));
+        json_object_set (region, "lag", row->lag_known ? lag : json_null ());
+        json_object_set_new (region, "lag_least", lag);
+        json_array_append_new (regions, region);
+    }
     return regions;
 }
 
-/* ---- text ---- */
-
 /*  Whether the region is a copy that can lag. */
-static bool s_follows (const json_t *region)
+static bool s_follows (const region_row_t *row)
 {
-    return s_number (region, "n") > 0;
+    return row->region.n > 0;
 }
 
 /*  Rounds up, so that only no lag is 0. */
-static char *s_lag (const json_t *region)
+static char *s_lag (const region_row_t *row)
 {
-    uint64_t tenths = ((uint64_t) s_number (region, "lag_least") + 99) / 100;
+    uint64_t tenths = (row->region.lag + 99) / 100;
     char *time =
         tenths < 100 ? print_format ("%g s", (double) tenths / 10) : print_duration (tenths / 10);
-    if (!json_is_null (json_object_get (region, "lag")))
+    if (row->lag_known)
         return time;
     char *text = tenths ? print_format ("unknown (at least %s)", time) : memory_string ("unknown");
     free (time);
     return text;
 }
 
-char *region_report_lags (const json_t *regions)
+char *region_report_lags (region_rows_t rows)
 {
-    size_t i, following = 0;
-    json_t *region;
+    size_t following = 0;
     char *text = memory_string ("");
-    json_array_foreach (regions, i, region)
-    {
-        bool unknown = json_is_null (json_object_get (region, "lag"));
-        following += s_follows (region);
-        if (!s_follows (region) || (!unknown && s_number (region, "lag") == 0))
+    for (size_t i = 0; i < rows.count; i++) {
+        const region_row_t *row = &rows.items[i];
+        following += s_follows (row);
+        if (!s_follows (row) || (row->lag_known && row->region.lag == 0))
             continue;
-        char *lag = s_lag (region), *before = text;
-        text = print_format (unknown ? "%s; the lag of %s is %s" : "%s; %s lags %s", before,
-                             s_name (region), lag);
+        char *name = print_text (row->region.name, false), *lag = s_lag (row), *before = text;
+        text = print_format (row->lag_known ? "%s; %s lags %s" : "%s; the lag of %s is %s", before,
+                             name, lag);
         free (before);
+        free (name);
         free (lag);
     }
     if (*text || following < 2)
@@ -244,23 +227,22 @@ char *region_report_lags (const json_t *regions)
     return memory_string ("; no region lags");
 }
 
-void region_report_print (const json_t *regions)
+void region_report_print (region_rows_t rows)
 {
     static const char *const titles[] = {"REGION",     ">REPLICAS", ">NODES",
                                          ">REACHABLE", "LAG",       NULL};
-    size_t i;
-    json_t *region;
     table_t table;
     table_begin (&table, titles);
-    json_array_foreach (regions, i, region)
-    {
-        int n = (int) s_number (region, "n"), wanted = (int) s_number (region, "replicas");
-        table_add (&table, memory_string (s_name (region)));
+    for (size_t i = 0; i < rows.count; i++) {
+        const region_status_t *region = &rows.items[i].region;
+        int n = (int) region->n, wanted = (int) region->replicas;
+        table_add (&table, print_text (region->name, false));
         table_add (&table,
                    n == wanted ? print_format ("%d", n) : print_format ("%d to %d", n, wanted));
-        table_add (&table, print_format ("%d", (int) s_number (region, "nodes")));
-        table_add (&table, print_format ("%d", (int) s_number (region, "reachable")));
-        table_add (&table, s_follows (region) ? s_lag (region) : memory_string ("-"));
+        table_add (&table, print_format ("%" PRIu64, region->nodes));
+        table_add (&table, print_format ("%" PRIu64, region->reachable));
+        table_add (&table,
+                   s_follows (&rows.items[i]) ? s_lag (&rows.items[i]) : memory_string ("-"));
     }
     table_print (&table, stdout);
     table_end (&table);

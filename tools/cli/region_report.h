@@ -11,7 +11,7 @@
 #include <jansson.h>
 #include <stdio.h>
 
-#include "messages/codec.h"
+#include "replies.h"
 
 /*  The region of that name, or NULL. */
 const region_status_t *region_report_find (const status_reply_t *status, bytes_t name);
@@ -31,17 +31,26 @@ void region_report_names (FILE *out, const label_list_t *names, const char *last
 /*  Like health_note_replicas, for a cluster with several regions. */
 void region_report_note (FILE *out, const status_reply_t *status);
 
-/*  Adds `can_lose` to each region of `view`, which is `status` as JSON. It is true if another
- *  region has all its replicas, ready, reachable and with room for writes. */
-void region_report_mark (json_t *view, const status_reply_t *status);
+typedef struct {
+    region_status_t region; /* Its `lag` is the largest that a member reports. */
+    bool lag_known;
+    bool can_lose; /* Another region has all its replicas ready, reachable and writable. */
+} region_row_t;
 
-/*  A copy of the view's `regions`, or NULL if it has none. `replies` maps members' names to their
- *  own status. `lag_least` is the largest lag in those; `lag` is the same, or null if unknown. */
-json_t *region_report_merge (const json_t *view, const json_t *replies);
+typedef struct {
+    region_row_t *items;
+    size_t count;
+} region_rows_t;
 
-/*  "; us lags 0.1 s", for the result of region_report_merge. The caller frees it. */
-char *region_report_lags (const json_t *regions);
-/*  Prints the result of region_report_merge as a table. */
-void region_report_print (const json_t *regions);
+/*  Returns the regions of `view`, with the lags in the members' replies to `status`. The rows
+ *  borrow from the view, and the caller frees `items`. */
+region_rows_t region_report_merge (const status_reply_t *view, const replies_t *replies);
+
+/*  Returns a new array. `lag_least` is the largest lag; `lag` is the same, or null if unknown. */
+json_t *region_report_json (region_rows_t rows);
+/*  Returns a text such as "; us lags 0.1 s", which the caller frees. */
+char *region_report_lags (region_rows_t rows);
+/*  Prints the rows as a table. */
+void region_report_print (region_rows_t rows);
 
 #endif

@@ -13,6 +13,11 @@
 
 #include "messages/bytes.h"
 
+struct schema;
+
+/*  The arguments of "%.*s" for a run of bytes. They are not escaped. */
+#define PRINT_RUN(run) (int) (run).size, (run).size > 0 ? (const char *) (run).data : ""
+
 /*  Returns the bytes as a string that the caller frees: printable characters unchanged, other bytes
  *  as \xNN. With `exact`, it works like print_ascii, and the result is reversible. */
 char *print_text (bytes_t run, bool exact);
@@ -64,6 +69,9 @@ json_t *print_json_bytes (bytes_t run);
 /*  Converts a MessagePack value that passed skim_check. Bytes and text become strings, escaped as
  *  by print_text with `exact`. */
 json_t *print_json (bytes_t value);
+/*  These convert a text, and a decoded record of the catalogue, as print_json would. */
+json_t *print_json_text (bytes_t run);
+json_t *print_json_record (const struct schema *schema, const void *record);
 /*  Prints a reply as one document on standard output, without its id. */
 void print_json_reply (bytes_t reply);
 /*  Writes a value. */

@@ -1,6 +1,7 @@
 /*  follower.c - see follower.h. A connection's first pipeline place lists keys; the rest read. */
 #include "follower.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
 

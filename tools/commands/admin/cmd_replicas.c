@@ -37,12 +37,11 @@ static bool s_only_shows (const options_t *options)
 /*  After a change the members are not asked, because some have yet to learn that it has ended. */
 static char *s_summary (const options_t *options, const status_reply_t *status)
 {
-    json_t *replies =
-        s_only_shows (options) && catch_up_needs_members (status)
-            ? broadcast_as_json (broadcast_status (options, status, BROADCAST_BRIEF_MS))
-            : NULL;
-    char *summary = catch_up_summary (status, replies);
-    json_decref (replies);
+    replies_t replies = {0};
+    if (s_only_shows (options) && catch_up_needs_members (status))
+        replies = broadcast_status (options, status, BROADCAST_BRIEF_MS);
+    char *summary = catch_up_summary (status, &replies);
+    replies_clear (&replies);
     return summary;
 }
 

@@ -23,32 +23,19 @@ bool catch_up_needs_members (const status_reply_t *status)
     return status->members.count > 1 && (health == HEALTH_FINE || health == HEALTH_CATCHING_UP);
 }
 
-static bool s_pauses_hints (const json_t *reply)
+static bool s_pauses_hints (const status_reply_t *status)
 {
-    const json_t *paused = json_object_get (reply, "paused");
-    for (size_t i = 0; i < json_array_size (paused); i++) {
-        const char *work = json_string_value (json_array_get (paused, i));
-        if (work && strcmp (work, "hints") == 0)
+    for (size_t i = 0; i < status->paused.count; i++)
+        if (bytes_equal (status->paused.items[i].name, bytes_text ("hints")))
             return true;
-    }
     return false;
 }
 
-static uint64_t s_number (const json_t *object, const char *name)
+static bool s_is_unready (const answer_t *reply)
 {
-    json_int_t number = json_integer_value (json_object_get (object, name));
-    return number > 0 ? (uint64_t) number : 0;
-}
-
-/*  Returns the member's answer, or NULL. */
-static const json_t *s_reply_of (const member_status_t *member, const json_t *replies)
-{
-    char *name = print_text (member->name, true), *plain = print_text (member->name, false);
-    const json_t *reply = json_object_get (replies, name);
-    reply = reply ? reply : json_object_get (replies, plain);
-    free (name);
-    free (plain);
-    return reply;
+    return reply->schema == &stats_reply_schema
+               ? HAS (stats_reply, &reply->stats, ready) && !reply->stats.ready
+               : HAS (status_reply, &reply->status, ready) && !reply->status.ready;
 }
 
 static bool s_is_other (const status_reply_t *status, const member_status_t *member)
@@ -58,31 +45,38 @@ static bool s_is_other (const status_reply_t *status, const member_status_t *mem
 
 /*  Returns the first member that says that it is not ready, although the status counts on its data.
  *  Returns NULL if there is none. */
-static const member_status_t *s_find_unready (const status_reply_t *status, const json_t *replies)
+static const member_status_t *s_find_unready (const status_reply_t *status,
+                                              const replies_t *replies)
 {
     for (size_t i = 0; i < status->members.count; i++) {
         const member_status_t *member = &status->members.items[i];
+        const answer_t *reply = replies_find (replies, member->name);
         if (s_is_other (status, member) && bytes_equal (member->state, bytes_text ("up")) &&
-            member->rebuilding == 0 &&
-            json_is_false (json_object_get (s_reply_of (member, replies), "ready")))
+            member->rebuilding == 0 && reply && s_is_unready (reply))
             return member;
     }
     return NULL;
 }
 
-static void s_count (others_t *self, const member_status_t *member, const json_t *reply)
+static void s_count (others_t *self, const member_status_t *member, const answer_t *reply)
 {
-    uint64_t hints = s_number (reply, "hints");
-    self->hints += hints;
-    self->missing_shards += s_number (json_object_get (reply, "machines"), "missing_shards");
-    self->lacking_bytes += s_number (json_object_get (reply, "machines"), "lacking_bytes");
-    if (!reply && !self->silent)
-        self->silent = print_text (member->name, false);
-    if (hints > 0 && s_pauses_hints (reply) && !self->paused)
+    if (!reply) {
+        self->silent = self->silent ? self->silent : print_text (member->name, false);
+        return;
+    }
+    if (reply->schema == &stats_reply_schema) {
+        self->hints += reply->stats.hints;
+        return;
+    }
+    const status_reply_t *status = &reply->status;
+    self->hints += status->hints;
+    self->missing_shards += status->machines.missing_shards;
+    self->lacking_bytes += status->machines.lacking_bytes;
+    if (status->hints > 0 && s_pauses_hints (status) && !self->paused)
         self->paused = print_word (member->client);
 }
 
-health_t catch_up_judge (const status_reply_t *status, const json_t *replies, char **line)
+health_t catch_up_judge (const status_reply_t *status, const replies_t *replies, char **line)
 {
     if (!catch_up_needs_members (status))
         return health_judge (status, line);
@@ -90,7 +84,7 @@ health_t catch_up_judge (const status_reply_t *status, const json_t *replies, ch
     for (size_t i = 0; i < status->members.count; i++) {
         const member_status_t *member = &status->members.items[i];
         if (s_is_other (status, member))
-            s_count (&others, member, s_reply_of (member, replies));
+            s_count (&others, member, replies_find (replies, member->name));
     }
     status_reply_t all = *status;
     all.hints += others.hints;
@@ -120,19 +114,15 @@ health_t catch_up_judge (const status_reply_t *status, const json_t *replies, ch
     return health;
 }
 
-char *catch_up_summary (const status_reply_t *status, const json_t *replies)
+char *catch_up_summary (const status_reply_t *status, const replies_t *replies)
 {
     status_reply_t sure = *status;
-    if (s_find_unready (status, replies))
+    if (catch_up_voids_spares (status, replies))
         sure.spare_reads = sure.spare_votes = sure.spare_zones.count = 0;
     return health_summary (&sure);
 }
 
-void catch_up_correct_spares (json_t *view, const status_reply_t *status, const json_t *replies)
+bool catch_up_voids_spares (const status_reply_t *status, const replies_t *replies)
 {
-    if (!s_find_unready (status, replies))
-        return;
-    json_integer_set (json_object_get (view, "spare_reads"), 0);
-    json_integer_set (json_object_get (view, "spare_votes"), 0);
-    json_array_clear (json_object_get (view, "spare_zones"));
+    return s_find_unready (status, replies) != NULL;
 }

@@ -13,22 +13,21 @@
 #ifndef CARTWHEEL_CATCH_UP_H
 #define CARTWHEEL_CATCH_UP_H
 
-#include <jansson.h>
-
 #include "health.h"
+#include "tools/cli/replies.h"
 
 /*  Whether the answers of other members can change the judgement of this status. */
 bool catch_up_needs_members (const status_reply_t *status);
 
-/*  Like health_judge. `replies` maps members' names to their `status` or `stats`. It is read only
- *  if catch_up_needs_members. */
-health_t catch_up_judge (const status_reply_t *status, const json_t *replies, char **line);
+/*  Like health_judge. `replies` are to `status` or `stats`. They are read only if
+ *  catch_up_needs_members. */
+health_t catch_up_judge (const status_reply_t *status, const replies_t *replies, char **line);
 
 /*  Like health_summary. It promises no spare node while a member has reported, only in `replies`,
- *  that it is not ready. `replies` may be NULL. */
-char *catch_up_summary (const status_reply_t *status, const json_t *replies);
+ *  that it is not ready. */
+char *catch_up_summary (const status_reply_t *status, const replies_t *replies);
 
-/*  Applies the rule of catch_up_summary to `view`, which is the status as JSON. */
-void catch_up_correct_spares (json_t *view, const status_reply_t *status, const json_t *replies);
+/*  Returns true if that rule applies, so that the spare nodes and zones of the status are void. */
+bool catch_up_voids_spares (const status_reply_t *status, const replies_t *replies);
 
 #endif

@@ -6,27 +6,21 @@
 
 static void s_show (const options_t *options, const status_reply_t *view)
 {
-    json_t *replies = broadcast_as_json (broadcast (options, view, "stats")), *reply;
-    json_t *ranking = key_ranking_merge (replies, KEY_RANKING_COUNT);
-    const char *node;
-    size_t count = 0;
-    json_object_foreach (replies, node, reply)
-    {
-        count += json_object_get (reply, "top_keys") != NULL;
-    }
-    if (count < view->members.count)
+    replies_t replies = broadcast (options, view, "stats");
+    key_ranking_t ranking = key_ranking_merge (&replies, KEY_RANKING_COUNT);
+    if (ranking.nodes < view->members.count)
         command_say ("some members do not answer; their requests are missing");
     if (options->json)
-        print_json_line (json_incref (ranking), stdout, 2);
+        print_json_line (key_ranking_json (&ranking), stdout, 2);
     else {
-        printf ("These keys are from the recent requests to %zu of %zu nodes.\n", count,
+        printf ("These keys are from the recent requests to %zu of %zu nodes.\n", ranking.nodes,
                 view->members.count);
-        if (json_array_size (json_object_get (ranking, "busiest")) == 0)
+        if (ranking.busiest.count == 0)
             puts ("No key is busy.");
-        key_ranking_print (ranking, 0, stdout);
+        key_ranking_print (&ranking, 0, stdout);
     }
-    json_decref (ranking);
-    json_decref (replies);
+    key_ranking_clear (&ranking);
+    replies_clear (&replies);
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)

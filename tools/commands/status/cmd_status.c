@@ -113,8 +113,37 @@ static bool s_is_shard (const status_reply_t *status)
     return own && (own->shard_of.size > 0 || node_view_sum (status, own).shards > 1);
 }
 
-static void s_print (status_reply_t *status, const json_t *view, const json_t *replies)
+/*  A folder that was set aside may have the only copy of some writes, and only an operator can
+ *  decide what becomes of it. The warning changes neither the health nor an exit status. */
+static warnings_t s_warn_of_asides (const replies_t *replies)
 {
+    warnings_t warnings = {0};
+    for (size_t i = 0; i < replies->count; i++) {
+        const status_reply_t *status = &replies->items[i].status;
+        if (status->asides == 0)
+            continue;
+        char *folders = print_count (status->asides, "folder");
+        warnings_add (&warnings,
+                      print_format ("%.*s has set aside %s (aside-* in its data folder), which may "
+                                    "have writes that the cluster lacks; see "
+                                    "recovery.md#a-folder-was-set-aside",
+                                    PRINT_RUN (status->node), folders));
+        free (folders);
+    }
+    return warnings;
+}
+
+/*  What the output is made of. */
+typedef struct {
+    const answer_t *own;      /* of the node that was asked */
+    const replies_t *replies; /* of all members that have answered; `own` is the first */
+    region_rows_t regions;
+    const char *health;
+} findings_t;
+
+static void s_print (status_reply_t *status, const findings_t *findings)
+{
+    const replies_t *replies = findings->replies;
     if (status->members.count)
         qsort (status->members.items, status->members.count, sizeof (member_status_t), s_by_name);
     char *summary = catch_up_summary (status, replies), *node = print_text (status->node, false);
@@ -122,19 +151,19 @@ static void s_print (status_reply_t *status, const json_t *view, const json_t *r
     char *hints = print_count (status->hints, "hint");
     char *transfers = print_count (status->transfers.count, "transfer");
     char *scrubbed = status->scrubbed > 0 ? print_time (status->scrubbed * 1000) : NULL;
-    s_print_health (json_string_value (json_object_get (view, "health")), summary);
+    s_print_health (findings->health, summary);
     printf ("as %s sees it: up for %" PRIu64 " s, ring version %" PRIu64
             ", about %s %s, %s for others, %s%s%s\n",
             node, status->uptime, status->version, keys,
             s_is_shard (status) ? "in this shard" : "here", hints, transfers,
             scrubbed ? ", last scrub " : "", scrubbed ? scrubbed : "");
     machine_note_print (stdout, status);
-    follower_note_print (stdout, json_object_get (view, "followers"));
-    gateway_note_print (stdout, view);
-    restart_note_print (stdout, view);
-    warnings_print (stdout, view, "aside_warnings");
-    settings_note_print (stdout, view);
-    shard_note_print (stdout, view);
+    follower_note_print (stdout, replies);
+    gateway_note_print (stdout, replies);
+    warnings_print (restart_note_collect (status, replies), stdout);
+    warnings_print (s_warn_of_asides (replies), stdout);
+    warnings_print (settings_note_collect (replies), stdout);
+    shard_note_print (stdout, status, replies);
     putchar ('\n');
     free (scrubbed);
     free (summary);
@@ -143,7 +172,7 @@ static void s_print (status_reply_t *status, const json_t *view, const json_t *r
     free (hints);
     free (transfers);
     if (status->regions.count > 1) {
-        region_report_print (json_object_get (view, "regions"));
+        region_report_print (findings->regions);
         putchar ('\n');
     }
     s_print_members (status);
@@ -180,71 +209,48 @@ static void s_print_time (const status_reply_t *status, cw_client_t *client)
     answer_clear (&answer);
 }
 
-/*  A folder that was set aside may have the only copy of some writes, and only an operator can
- *  decide what becomes of it. The warning changes neither the health nor an exit status. */
-static void s_warn_of_asides (json_t *warnings, const json_t *reply)
+/*  Prints the node's reply, with the health and with what the other members have added. */
+static void s_print_json (const findings_t *findings)
 {
-    json_int_t count = json_integer_value (json_object_get (reply, "asides"));
-    const char *node = json_string_value (json_object_get (reply, "node"));
-    if (count <= 0 || node == NULL)
-        return;
-    char *folders = print_count ((uint64_t) count, "folder");
-    json_array_append_new (
-        warnings, json_sprintf ("%s has set aside %s (aside-* in its data folder), which may have "
-                                "writes that the cluster lacks; see "
-                                "recovery.md#a-folder-was-set-aside",
-                                node, folders));
-    free (folders);
+    const status_reply_t *status = &findings->own->status;
+    const replies_t *replies = findings->replies;
+    json_t *document = print_json (findings->own->frame);
+    json_object_del (document, "id");
+    json_object_del (document, "more_gateways");
+    if (catch_up_voids_spares (status, replies))
+        json_object_update_existing_new (document, json_pack ("{s:i,s:i,s:[]}", "spare_reads", 0,
+                                                              "spare_votes", 0, "spare_zones"));
+    follower_note_add (document, replies);
+    warnings_attach (restart_note_collect (status, replies), document, "restart_warnings");
+    warnings_attach (s_warn_of_asides (replies), document, "aside_warnings");
+    warnings_attach (settings_note_collect (replies), document, "settings_warnings");
+    gateway_note_add (document, replies);
+    shard_note_add (document, status, replies);
+    if (findings->regions.count > 0)
+        json_object_set_new (document, "regions", region_report_json (findings->regions));
+    json_object_set_new (document, "health", json_string (findings->health));
+    print_json_line (document, stdout, 2);
 }
 
-/*  Returns the reply as JSON, with the health and with what the other members have added. */
-static json_t *s_describe (status_reply_t *status, bytes_t reply, const json_t *replies)
-{
-    char *health, *lags = NULL;
-    catch_up_judge (status, replies, &health);
-    json_t *view = print_json (reply), *followers = follower_note_merge (view, replies);
-    json_object_del (view, "id");
-    if (followers)
-        json_object_set_new (view, "followers", followers);
-    catch_up_correct_spares (view, status, replies);
-    restart_note_add (view, view, replies);
-    json_t *asides = warnings_collect (view, replies, s_warn_of_asides);
-    warnings_attach (view, "aside_warnings", &asides);
-    settings_note_add (view, replies);
-    gateway_note_add (view, replies);
-    shard_note_add (view, replies);
-    if (status->regions.count > 0) {
-        region_report_mark (view, status);
-        json_t *regions = region_report_merge (view, status->regions.count > 1 ? replies : NULL);
-        lags = region_report_lags (regions);
-        json_object_set_new (view, "regions", regions);
-    }
-    json_object_set_new (view, "health", json_sprintf ("%s%s", health, lags ? lags : ""));
-    free (lags);
-    free (health);
-    return view;
-}
-
-/*  Returns the status of the members, or NULL if the output does not depend on them. A gateway
+/*  Returns the status of the members, or none if the output does not depend on them. A gateway
  *  reports to one member, so those that are reachable are asked even if the health is known. A
  *  probe does not ask for that, because it is repeated often. */
-static json_t *s_ask_members (const options_t *options, const status_reply_t *status)
+static replies_t s_ask_members (const options_t *options, const status_reply_t *status)
 {
+    replies_t replies = {0};
     if (status->regions.count > 1)
-        return broadcast_as_json (broadcast_status (options, status, BROADCAST_REPORT_MS));
+        return broadcast_status (options, status, BROADCAST_REPORT_MS);
     bool probes = options_given (options, "--check") || options_given (options, "--ready");
     if (!catch_up_needs_members (status) && (probes || !HAS (status_reply, status, gateways)))
-        return NULL;
+        return replies;
     status_reply_t view = *status;
     view.members = (member_status_list_t){
         .items = memory_new (status->members.count, sizeof (member_status_t))};
     for (size_t i = 0; i < status->members.count; i++)
         if (status->members.items[i].reachable)
             view.members.items[view.members.count++] = status->members.items[i];
-    json_t *replies =
-        view.members.count > 1
-            ? broadcast_as_json (broadcast_status (options, &view, BROADCAST_BRIEF_MS))
-            : NULL;
+    if (view.members.count > 1)
+        replies = broadcast_status (options, &view, BROADCAST_BRIEF_MS);
     free (view.members.items);
     return replies;
 }
@@ -257,18 +263,27 @@ static bool s_passes (const options_t *options, const status_reply_t *status)
 }
 
 /*  Prints a node's status. Returns the result of s_passes. */
-static bool s_show (const options_t *options, cw_client_t *client, status_reply_t *status,
-                    bytes_t reply)
+static bool s_show (const options_t *options, cw_client_t *client, answer_t *own)
 {
-    json_t *replies = s_ask_members (options, status), *view = s_describe (status, reply, replies);
+    status_reply_t *status = &own->status;
+    replies_t replies = s_ask_members (options, status);
+    replies_lead (&replies, own);
+    region_rows_t regions = region_report_merge (status, &replies);
+    char *judged, *lags = region_report_lags (regions);
+    catch_up_judge (status, &replies, &judged);
+    char *health = print_format ("%s%s", judged, lags);
+    const findings_t findings = {own, &replies, regions, health};
     if (options->json)
-        print_json_line (json_incref (view), stdout, 2);
+        s_print_json (&findings);
     else {
-        s_print (status, view, replies);
+        s_print (status, &findings);
         s_print_time (status, client);
     }
-    json_decref (view);
-    json_decref (replies);
+    free (health);
+    free (judged);
+    free (lags);
+    free (regions.items);
+    replies_clear (&replies);
     return s_passes (options, status);
 }
 
@@ -298,7 +313,7 @@ static command_exit_t s_wait (const options_t *options, cw_client_t *client)
         if (!served && !over)
             s_explain (told ? &answer.status : NULL, client, &said_ms);
         else if (told)
-            s_show (options, client, &answer.status, answer.frame);
+            s_show (options, client, &answer);
         else
             command_say ("%s", cw_error (client));
         answer_clear (&answer);
@@ -314,7 +329,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         return s_wait (options, client);
     answer_t answer;
     command_exit_t result = command_ask (&answer, client, "status", NULL);
-    if (result == COMMAND_DONE && !s_show (options, client, &answer.status, answer.frame) &&
+    if (result == COMMAND_DONE && !s_show (options, client, &answer) &&
         (options_given (options, "--check") || options_given (options, "--ready")))
         result = COMMAND_REFUSED;
     answer_clear (&answer);

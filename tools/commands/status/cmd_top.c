@@ -45,9 +45,9 @@ typedef struct {
     size_t count;
     char *health; /* the line and the summary of health.h */
     char *summary;
-    json_t *ranking; /* the busiest and largest keys (key_ranking.h) */
-    bool keys_only;  /* The screen shows the ranking in place of the tables. */
-    char sort;       /* the key that selected the sort order */
+    key_ranking_t ranking;
+    bool keys_only; /* The screen shows the ranking in place of the tables. */
+    char sort;      /* the key that selected the sort order */
     bool reversed;
 } top_t;
 
@@ -83,7 +83,7 @@ static void s_note_rates (node_t *node, const stats_reply_t *last)
 static void s_take (top_t *self, const status_reply_t *status)
 {
     node_t *nodes = memory_new (status->members.count, sizeof *nodes);
-    json_t *replies = json_object ();
+    replies_t replies = {0};
     size_t count = 0;
     broadcast_update (&self->all, status, true);
     broadcast_run (&self->all, "stats", BROADCAST_BRIEF_MS);
@@ -100,7 +100,7 @@ static void s_take (top_t *self, const status_reply_t *status)
                          .disk_waits = NAN,
                          .hit_percent = NAN};
         if (node->replied)
-            json_object_set_new (replies, node->name, print_json (callee->contact.answer.frame));
+            replies_borrow (&replies, &callee->contact.answer);
         if (node->replied && callee->previous_answer.frame.size > 0)
             s_note_rates (node, &callee->previous_answer.stats);
         node->state = member->reachable && !node->replied ? memory_string ("silent")
@@ -108,15 +108,15 @@ static void s_take (top_t *self, const status_reply_t *status)
                                                           : memory_string ("unreachable");
     }
     s_clear_nodes (self->nodes, self->count);
-    json_decref (self->ranking);
-    self->ranking = key_ranking_merge (replies, KEYS_COUNT);
+    key_ranking_clear (&self->ranking);
+    self->ranking = key_ranking_merge (&replies, KEYS_COUNT);
     self->nodes = nodes;
     self->count = count;
     free (self->health);
-    catch_up_judge (status, replies, &self->health);
+    catch_up_judge (status, &replies, &self->health);
     free (self->summary);
-    self->summary = catch_up_summary (status, replies);
-    json_decref (replies);
+    self->summary = catch_up_summary (status, &replies);
+    replies_clear (&replies);
 }
 
 /*  Makes a client of all members, so that the display survives a failure of the given node. */
@@ -351,7 +351,7 @@ static unsigned s_print (top_t *self, bool keys, FILE *file)
     for (unsigned i = 0; i < TABLES_COUNT && !self->keys_only; i++)
         s_print_table (self, (i + (sorted ? sorted->table : 0)) % TABLES_COUNT, sorted, file);
     if (!keys || self->keys_only)
-        key_ranking_print (self->ranking, print_columns (STDOUT_FILENO), file);
+        key_ranking_print (&self->ranking, print_columns (STDOUT_FILENO), file);
     return lines + 1;
 }
 
@@ -375,7 +375,9 @@ static void s_print_json (const top_t *self)
         json_array_append_new (nodes, json);
     }
     json_t *all = json_pack ("{s:s,s:o}", "health", self->health, "nodes", nodes);
-    json_object_update (all, self->ranking);
+    json_t *ranking = key_ranking_json (&self->ranking);
+    json_object_update (all, ranking);
+    json_decref (ranking);
     print_json_line (all, stdout, 2);
 }
 
@@ -444,7 +446,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     broadcast_clear (&self.all);
     cw_destroy (&self.client);
     s_clear_nodes (self.nodes, self.count);
-    json_decref (self.ranking);
+    key_ranking_clear (&self.ranking);
     free (self.health);
     free (self.summary);
     return result;

@@ -9,23 +9,15 @@
 #include <jansson.h>
 #include <stdio.h>
 
-/*  `view` is a reply to `status`, and `replies` maps names to further ones. Either may be NULL.
- *  Returns a new array with the latest report of each follower, sorted by name and folder. Each
- *  also has `stopped`. Returns NULL if no reply has such a list. */
-json_t *follower_note_merge (const json_t *view, const json_t *replies);
+#include "tools/cli/replies.h"
 
-typedef struct {
-    const char *list;  /* the field of `status` that has the rows */
-    const char *place; /* This field and `name` identify a row. */
-    json_int_t stopped_ms;
-    const char *more; /* a field that continues `list`, or NULL */
-} row_kind_t;
+/*  Returns the latest report of each follower in these replies to `status`, sorted by name and
+ *  folder. The rows borrow from the replies, and the caller frees `items`. */
+follower_status_list_t follower_note_merge (const replies_t *replies);
 
-/*  Works like follower_note_merge, for another kind of rows. */
-json_t *follower_note_merge_rows (const json_t *view, const json_t *replies, row_kind_t kind);
-
-/*  Prints a line for each follower in the result of follower_note_merge, or one that says that
- *  there is none. */
-void follower_note_print (FILE *out, const json_t *followers);
+/*  Sets `followers` in the document, if any reply has such a list. Each also has `stopped`. */
+void follower_note_add (json_t *document, const replies_t *replies);
+/*  Prints a line for each follower, or one that says that there is none. */
+void follower_note_print (FILE *out, const replies_t *replies);
 
 #endif

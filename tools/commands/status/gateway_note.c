@@ -3,133 +3,170 @@
 
 #include <stdlib.h>
 
-#include "follower_note.h"
 #include "messages/limits.h"
+#include "messages/memory.h"
 #include "tools/common/print.h"
 
 #define STOPPED_MS 10000 /* A gateway that runs reports every 2 s. */
 
-static bool s_is (const json_t *row, const char *name)
+bool gateway_note_has_stopped (const gateway_status_t *row)
 {
-    return json_is_true (json_object_get (row, name));
+    return row->silent >= STOPPED_MS;
 }
 
-static const char *s_text (const json_t *row, const char *name)
+static int s_compare (const gateway_status_t *one, const gateway_status_t *other)
 {
-    const char *text = json_string_value (json_object_get (row, name));
-    return text ? text : "";
+    int order = bytes_compare (one->name, other->name);
+    return order != 0 ? order : bytes_compare (one->address, other->address);
 }
 
-json_t *gateway_note_merge_services (const json_t *view, const json_t *replies)
+static int s_latest_first (const void *left, const void *right)
 {
-    json_t *rows = follower_note_merge_rows (
-        view, replies, (row_kind_t){"gateways", "address", STOPPED_MS, "more_gateways"});
-    for (size_t i = json_array_size (rows); i-- > 0;) {
-        const json_t *row = json_array_get (rows, i);
-        if (s_is (row, "ended") || (s_is (row, "borrows") && s_is (row, "stopped")))
-            json_array_remove (rows, i);
+    const gateway_status_t *one = left, *other = right;
+    int order = s_compare (one, other);
+    return order != 0 ? order : (one->silent > other->silent) - (one->silent < other->silent);
+}
+
+static void s_append (gateway_status_list_t *all, const gateway_status_list_t *rows)
+{
+    for (size_t i = 0; i < rows->count; i++) {
+        all->items = memory_grow (all->items, all->count, sizeof *all->items);
+        all->items[all->count++] = rows->items[i];
     }
+}
+
+static bool s_is_gateway (const gateway_status_t *row)
+{
+    return !bytes_begin (row->address, bytes_text ("web:")) &&
+           !bytes_begin (row->address, bytes_text ("backup:"));
+}
+
+static gateway_status_list_t s_merge (const replies_t *replies, bool only_gateways)
+{
+    gateway_status_list_t all = {0};
+    for (size_t i = 0; i < replies->count; i++) {
+        s_append (&all, &replies->items[i].status.gateways);
+        s_append (&all, &replies->items[i].status.more_gateways);
+    }
+    if (all.count > 0)
+        qsort (all.items, all.count, sizeof *all.items, s_latest_first);
+    gateway_status_list_t rows = {.items = memory_new (all.count, sizeof *rows.items)};
+    for (size_t i = 0; i < all.count; i++) {
+        const gateway_status_t *row = &all.items[i];
+        bool is_latest = i == 0 || s_compare (row - 1, row) != 0;
+        bool is_over = row->ended || (row->borrows && gateway_note_has_stopped (row));
+        if (is_latest && !is_over && (!only_gateways || s_is_gateway (row)))
+            rows.items[rows.count++] = *row;
+    }
+    free (all.items);
     return rows;
 }
 
-json_t *gateway_note_merge (const json_t *view, const json_t *replies)
+gateway_status_list_t gateway_note_merge (const replies_t *replies)
 {
-    json_t *rows = gateway_note_merge_services (view, replies);
-    for (size_t i = json_array_size (rows); i-- > 0;) {
-        bytes_t address = bytes_text (s_text (json_array_get (rows, i), "address"));
-        if (bytes_begin (address, bytes_text ("web:")) ||
-            bytes_begin (address, bytes_text ("backup:")))
-            json_array_remove (rows, i);
-    }
-    return rows;
+    return s_merge (replies, true);
 }
 
-static const char *s_warn (const json_t *gateways)
+gateway_status_list_t gateway_note_merge_services (const replies_t *replies)
 {
-    const json_t *first = NULL;
-    for (size_t i = 0; i < json_array_size (gateways); i++) {
-        const json_t *row = json_array_get (gateways, i);
-        const json_t *patterns = s_is (row, "stopped") ? NULL : json_object_get (row, "patterns");
-        if (first && patterns && !json_equal (first, patterns))
+    return s_merge (replies, false);
+}
+
+static const char *s_warn_of_patterns (gateway_status_list_t rows)
+{
+    const gateway_status_t *first = NULL;
+    for (size_t i = 0; i < rows.count; i++) {
+        const gateway_status_t *row = &rows.items[i];
+        if (gateway_note_has_stopped (row) || !HAS (gateway_status, row, patterns))
+            continue;
+        if (first && first->patterns != row->patterns)
             return "the Redis gateways differ in --relaxed or --exact, so one may merge writes "
                    "that another decides; give all the same patterns; those of --sessions count as "
                    "relaxed";
-        first = first ? first : patterns;
+        first = row;
     }
     return NULL;
 }
 
-static size_t s_count_running (const json_t *rows)
+static size_t s_count_running (const gateway_status_list_t *rows)
 {
     size_t count = 0;
-    for (size_t i = 0; i < json_array_size (rows); i++) {
-        const json_t *row = json_array_get (rows, i);
-        count += !s_is (row, "ended") &&
-                 json_integer_value (json_object_get (row, "silent")) < STOPPED_MS;
-    }
+    for (size_t i = 0; i < rows->count; i++)
+        count += !rows->items[i].ended && !gateway_note_has_stopped (&rows->items[i]);
     return count;
 }
 
-static bool s_is_full (const json_t *reply)
-{
-    return s_count_running (json_object_get (reply, "gateways")) +
-               s_count_running (json_object_get (reply, "more_gateways")) >=
-           LIMIT_LISTED_GATEWAYS_COUNT;
-}
-
 /*  Returns a new sentence if running gateways fill the list of a node, or else NULL. */
-static char *s_warn_of_limit (const json_t *view, const json_t *replies)
+static char *s_warn_of_limit (const replies_t *replies)
 {
-    json_t *all = (json_t *) replies;
-    const json_t *reply = view;
-    for (void *at = json_object_iter (all); at && !s_is_full (reply);
-         at = json_object_iter_next (all, at))
-        reply = json_object_iter_value (at);
-    if (!s_is_full (reply))
-        return NULL;
-    return print_format ("the node %s has reached its limit of %u gateways, so further ones are "
-                         "missing here and in the "
-                         "metrics; they still serve their clients; give some of them another node "
-                         "as their first --node",
-                         s_text (reply, "node"), LIMIT_LISTED_GATEWAYS_COUNT);
+    for (size_t i = 0; i < replies->count; i++) {
+        const status_reply_t *status = &replies->items[i].status;
+        if (s_count_running (&status->gateways) + s_count_running (&status->more_gateways) <
+            LIMIT_LISTED_GATEWAYS_COUNT)
+            continue;
+        char *node = print_text (status->node, false);
+        char *warning = print_format (
+            "the node %s has reached its limit of %u gateways, so further ones are missing here "
+            "and in the metrics; they still serve their clients; give some of them another node "
+            "as their first --node",
+            node, LIMIT_LISTED_GATEWAYS_COUNT);
+        free (node);
+        return warning;
+    }
+    return NULL;
 }
 
-void gateway_note_add (json_t *document, const json_t *replies)
+void gateway_note_add (json_t *document, const replies_t *replies)
 {
-    json_t *gateways = gateway_note_merge (document, replies);
-    const char *warning = s_warn (gateways);
-    char *limit = s_warn_of_limit (document, replies);
-    json_object_del (document, "more_gateways");
-    if (gateways)
-        json_object_set_new (document, "gateways", gateways);
+    gateway_status_list_t rows = gateway_note_merge (replies);
+    json_t *gateways = json_array ();
+    for (size_t i = 0; i < rows.count; i++) {
+        json_t *row = print_json_record (&gateway_status_schema, &rows.items[i]);
+        json_object_set_new (row, "stopped",
+                             json_boolean (gateway_note_has_stopped (&rows.items[i])));
+        json_array_append_new (gateways, row);
+    }
+    for (size_t i = 0; i < replies->count; i++)
+        if (HAS (status_reply, &replies->items[i].status, gateways))
+            json_object_set (document, "gateways", gateways);
+    json_decref (gateways);
+    const char *patterns = s_warn_of_patterns (rows);
+    char *limit = s_warn_of_limit (replies);
     if (limit)
         json_object_set_new (document, "gateways_limit_warning", json_string (limit));
+    if (patterns)
+        json_object_set_new (document, "gateways_warning", json_string (patterns));
     free (limit);
-    if (warning)
-        json_object_set_new (document, "gateways_warning", json_string (warning));
+    free (rows.items);
 }
 
-static void s_print_row (FILE *out, const json_t *row)
+static void s_print_row (FILE *out, const gateway_status_t *row)
 {
-    fprintf (out, "gateway: %s on %s, version %s", s_text (row, "address"), s_text (row, "name"),
-             s_text (row, "version"));
-    if (*s_text (row, "options"))
-        fprintf (out, ", with %s", s_text (row, "options"));
-    char *silent =
-        print_duration ((uint64_t) json_integer_value (json_object_get (row, "silent")) / 1000);
-    if (s_is (row, "stopped"))
+    char *line = print_format ("gateway: %.*s on %.*s, version %.*s", PRINT_RUN (row->address),
+                               PRINT_RUN (row->name), PRINT_RUN (row->version));
+    char *silent = print_duration (row->silent / 1000);
+    print_escaped (out, bytes_text (line), false);
+    if (row->options.size > 0)
+        fputs (", with ", out);
+    print_escaped (out, row->options, false);
+    if (gateway_note_has_stopped (row))
         fprintf (out, ", has been silent for %s: check that it runs", silent);
     fputc ('\n', out);
     free (silent);
+    free (line);
 }
 
-void gateway_note_print (FILE *out, const json_t *document)
+void gateway_note_print (FILE *out, const replies_t *replies)
 {
-    const json_t *gateways = json_object_get (document, "gateways");
-    for (size_t i = 0; i < json_array_size (gateways); i++)
-        s_print_row (out, json_array_get (gateways, i));
-    if (*s_text (document, "gateways_warning"))
-        fprintf (out, "warning: %s\n", s_text (document, "gateways_warning"));
-    if (*s_text (document, "gateways_limit_warning"))
-        fprintf (out, "warning: %s\n", s_text (document, "gateways_limit_warning"));
+    gateway_status_list_t rows = gateway_note_merge (replies);
+    for (size_t i = 0; i < rows.count; i++)
+        s_print_row (out, &rows.items[i]);
+    const char *patterns = s_warn_of_patterns (rows);
+    char *limit = s_warn_of_limit (replies);
+    if (patterns)
+        fprintf (out, "warning: %s\n", patterns);
+    if (limit)
+        fprintf (out, "warning: %s\n", limit);
+    free (limit);
+    free (rows.items);
 }

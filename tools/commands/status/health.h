@@ -27,6 +27,16 @@ typedef enum {
 /*  Judges a reply to `status`; the caller frees the line. */
 health_t health_judge (const status_reply_t *status, char **line);
 
+/*  The line of health_judge in parts, for a reader that shows them apart. */
+typedef struct {
+    health_t health;
+    char *line;    /* owned; the parts are views of it */
+    bytes_t cause; /* what follows the state: the effect on clients, and the reachable nodes */
+    bytes_t notes; /* each further fault or advice, separated by "; "; may be empty */
+} health_parts_t;
+
+health_parts_t health_judge_parts (const status_reply_t *status);
+
 /*  Returns how much of health_judge's line is the headline. That is all of it, unless a long line
  *  names unreachable members: it is then cut after the names. Further parts begin with "; ". */
 size_t health_headline (const char *line);

@@ -2,95 +2,74 @@
 #include "restart_note.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "client/node_list.h"
 #include "gateway_note.h"
-#include "tools/cli/key.h"
+#include "messages/memory.h"
+#include "tools/cli/node_view.h"
 #include "tools/common/print.h"
-#include "warnings.h"
-
-static const char *s_text (const json_t *map, const char *name)
-{
-    const char *text = json_string_value (json_object_get (map, name));
-    return text ? text : "";
-}
 
 /*  A service is also adrift while its given member is down. The health tells of that. */
-static bool s_names_member (const json_t *view, const char *given)
+static bool s_names_member (const status_reply_t *view, bytes_t given)
 {
-    const json_t *members = json_object_get (view, "members");
-    for (size_t i = 0; i < json_array_size (members); i++) {
-        const json_t *member = json_array_get (members, i);
-        const char *state = s_text (member, "state");
-        if (strcmp (state, "left") != 0 && strcmp (state, "removed") != 0 &&
-            node_list_has (given, s_text (member, "client")))
-            return true;
+    char *list = memory_text (given.data, given.size);
+    bool names = false;
+    for (size_t i = 0; view && i < view->members.count && !names; i++) {
+        const member_status_t *member = &view->members.items[i];
+        char *client = memory_text (member->client.data, member->client.size);
+        names = !node_view_is_gone (member) && node_list_has (list, client);
+        free (client);
     }
-    return false;
+    free (list);
+    return names;
 }
 
-static void s_note_service (json_t *warnings, const json_t *view, const json_t *row)
+static void s_note_service (warnings_t *warnings, const status_reply_t *view,
+                            const gateway_status_t *row)
 {
-    if (!json_is_true (json_object_get (row, "adrift")) ||
-        json_is_true (json_object_get (row, "stopped")) ||
-        s_names_member (view, s_text (row, "given")))
+    if (!row->adrift || gateway_note_has_stopped (row) || s_names_member (view, row->given))
         return;
-    json_array_append_new (
+    warnings_add (
         warnings,
-        json_sprintf ("%s on %s reaches no member at its given addresses (%s), so %s; give it a "
-                      "new token from `cartwheel user rotate`, or another --node",
-                      s_text (row, "address"), s_text (row, "name"), s_text (row, "given"),
-                      json_is_true (json_object_get (row, "remembers"))
-                          ? "its next start depends on the members that it remembers"
-                          : "it would not serve after a restart"));
+        print_format ("%.*s on %.*s reaches no member at its given addresses (%.*s), so %s; give "
+                      "it a new token from `cartwheel user rotate`, or another --node",
+                      PRINT_RUN (row->address), PRINT_RUN (row->name), PRINT_RUN (row->given),
+                      row->remembers ? "its next start depends on the members that it remembers"
+                                     : "it would not serve after a restart"));
 }
 
-/*  Several nodes may have seen the same token. */
-static void s_note_token (json_t *warnings, const json_t *token)
+static void s_note_token (warnings_t *warnings, const stale_token_t *token)
 {
-    bytes_t user = key_read (s_text (token, "user")); /* print_json has escaped it. */
-    char *name = print_text (user, false), *word = print_word (user);
-    json_t *warning = json_sprintf (
-        "a client uses a token of the user %s whose addresses (%s) are all gone, so it cannot "
-        "start again with that token alone; give it a new one from `cartwheel user rotate %s`",
-        name, s_text (token, "addresses"), word);
-    bytes_clear (&user);
-    free (name);
+    char *word = print_word (token->user);
+    warnings_add (warnings,
+                  print_format ("a client uses a token of the user %.*s whose addresses (%.*s) are "
+                                "all gone, so it cannot start again with that token alone; give it "
+                                "a new one from `cartwheel user rotate %s`",
+                                PRINT_RUN (token->user), PRINT_RUN (token->addresses), word));
     free (word);
-    bool known = false;
-    for (size_t i = 0; i < json_array_size (warnings); i++)
-        known |= json_equal (json_array_get (warnings, i), warning);
-    if (!known)
-        json_array_append (warnings, warning);
-    json_decref (warning);
 }
 
-static void s_note_node (json_t *warnings, const json_t *reply)
+static void s_note_node (warnings_t *warnings, const status_reply_t *status)
 {
-    const json_t *tokens = json_object_get (reply, "stale_tokens");
-    for (size_t i = 0; i < json_array_size (tokens); i++)
-        s_note_token (warnings, json_array_get (tokens, i));
-    if (json_is_true (json_object_get (reply, "old_variable")))
-        json_array_append_new (
+    for (size_t i = 0; i < status->stale_tokens.count; i++)
+        s_note_token (warnings, &status->stale_tokens.items[i]);
+    if (status->old_variable)
+        warnings_add (
             warnings,
-            json_sprintf ("%s has an old secret in CARTWHEEL_SECRET, so it would not start "
+            print_format ("%.*s has an old secret in CARTWHEEL_SECRET, so it would not start "
                           "with an empty data folder; delete that variable, as in "
                           "/etc/cartwheel/node.env, and restart the node",
-                          s_text (reply, "node")));
+                          PRINT_RUN (status->node)));
 }
 
-void restart_note_add (json_t *document, const json_t *view, const json_t *replies)
+warnings_t restart_note_collect (const status_reply_t *view, const replies_t *replies)
 {
-    json_t *warnings = warnings_collect (view, replies, s_note_node);
-    json_t *services = gateway_note_merge_services (view, replies);
-    for (size_t i = 0; i < json_array_size (services); i++)
-        s_note_service (warnings, view, json_array_get (services, i));
-    json_decref (services);
-    warnings_attach (document, "restart_warnings", &warnings);
-}
-
-void restart_note_print (FILE *out, const json_t *document)
-{
-    warnings_print (out, document, "restart_warnings");
+    warnings_t warnings = {0};
+    for (size_t i = 0; i < replies->count; i++)
+        s_note_node (&warnings, &replies->items[i].status);
+    gateway_status_list_t services = gateway_note_merge_services (replies);
+    for (size_t i = 0; i < services.count; i++)
+        s_note_service (&warnings, view, &services.items[i]);
+    free (services.items);
+    return warnings;
 }

@@ -6,13 +6,10 @@
 #ifndef CARTWHEEL_RESTART_NOTE_H
 #define CARTWHEEL_RESTART_NOTE_H
 
-#include <jansson.h>
-#include <stdio.h>
+#include "tools/cli/replies.h"
+#include "warnings.h"
 
-/*  Gives the document the array `restart_warnings`, if there are any. `view` is a reply to
- *  `status`, and `replies` maps names to further ones. Either may be NULL. */
-void restart_note_add (json_t *document, const json_t *view, const json_t *replies);
-/*  Prints a line for each warning that restart_note_add has put into the document. */
-void restart_note_print (FILE *out, const json_t *document);
+/*  `view` has the members, and may be NULL. `replies` are to `status`. */
+warnings_t restart_note_collect (const status_reply_t *view, const replies_t *replies);
 
 #endif

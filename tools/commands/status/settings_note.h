@@ -6,12 +6,10 @@
 #ifndef CARTWHEEL_SETTINGS_NOTE_H
 #define CARTWHEEL_SETTINGS_NOTE_H
 
-#include <jansson.h>
-#include <stdio.h>
+#include "tools/cli/replies.h"
+#include "warnings.h"
 
-/*  Adds `settings_warnings` to `view`, a reply to `status`, if there are any. `replies` maps the
- *  names of members to their replies, and may be NULL. */
-void settings_note_add (json_t *view, const json_t *replies);
-void settings_note_print (FILE *out, const json_t *view);
+/*  `replies` are to `status`. */
+warnings_t settings_note_collect (const replies_t *replies);
 
 #endif

@@ -1,72 +1,99 @@
 /*  shard_note.c - see shard_note.h. */
 #include "shard_note.h"
 
-#include <string.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <sys/param.h>
 
-/*  Returns the name of the node that the member is, or is a shard of. */
-static const char *s_node_of (const json_t *view, const char *name)
+#include "messages/memory.h"
+#include "tools/cli/node_view.h"
+#include "tools/common/print.h"
+
+/*  What the shards of one node report. */
+typedef struct {
+    bytes_t name;
+    unsigned advised;                /* the highest advice, or 0 */
+    const machine_status_t *missing; /* of a reply that misses shards, or NULL */
+} node_row_t;
+
+/*  The caller frees the rows. */
+static node_row_t *s_collect (const status_reply_t *view, const replies_t *replies, size_t *count)
 {
-    const json_t *members = json_object_get (view, "members");
-    for (size_t i = 0; i < json_array_size (members); i++) {
-        const json_t *member = json_array_get (members, i);
-        const char *its = json_string_value (json_object_get (member, "name"));
-        const char *node = json_string_value (json_object_get (member, "shard_of"));
-        if (its && node && *node && strcmp (its, name) == 0)
-            return node;
+    node_row_t *rows = memory_new (replies->count, sizeof *rows);
+    *count = 0;
+    for (size_t i = 0; i < replies->count; i++) {
+        const status_reply_t *status = &replies->items[i].status;
+        const member_status_t *member = node_view_find (view, status->node);
+        bytes_t name = member ? node_view_name (member) : status->node;
+        node_row_t *row = rows;
+        while (row < rows + *count && !bytes_equal (row->name, name))
+            row++;
+        *count += row == rows + *count;
+        row->name = name;
+        row->advised = MAX (row->advised, status->machines.advised_shards);
+        if (status->machines.missing_shards > 0)
+            row->missing = &status->machines;
     }
-    return name;
+    return rows;
 }
 
-static void s_note (json_t *advised, json_t *missing, const json_t *view, const json_t *reply)
+void shard_note_add (json_t *document, const status_reply_t *view, const replies_t *replies)
 {
-    const char *name = json_string_value (json_object_get (reply, "node"));
-    json_t *machines = json_object_get (reply, "machines");
-    json_t *shards = json_object_get (machines, "advised_shards");
-    const char *node = name ? s_node_of (view, name) : NULL;
-    if (node && json_integer_value (shards) > json_integer_value (json_object_get (advised, node)))
-        json_object_set (advised, node, shards);
-    if (node && json_integer_value (json_object_get (machines, "missing_shards")) > 0)
-        json_object_set (missing, node, machines);
-}
-
-void shard_note_add (json_t *view, const json_t *replies)
-{
-    json_t *advised = json_object (), *missing = json_object (), *all = (json_t *) replies;
-    s_note (advised, missing, view, view);
-    for (void *at = json_object_iter (all); at; at = json_object_iter_next (all, at))
-        s_note (advised, missing, view, json_object_iter_value (at));
+    size_t count;
+    node_row_t *rows = s_collect (view, replies, &count);
+    json_t *advised = json_object (), *missing = json_object ();
+    for (const node_row_t *row = rows; row < rows + count; row++) {
+        char *name = print_text (row->name, true);
+        if (row->advised > 0)
+            json_object_set_new (advised, name, json_integer (row->advised));
+        if (row->missing)
+            json_object_set_new (missing, name,
+                                 print_json_record (&machine_status_schema, row->missing));
+        free (name);
+    }
     if (json_object_size (advised) > 0)
-        json_object_set (view, "advised_shards", advised);
+        json_object_set (document, "advised_shards", advised);
     if (json_object_size (missing) > 0)
-        json_object_set (view, "missing_shards", missing);
+        json_object_set (document, "missing_shards", missing);
     json_decref (advised);
     json_decref (missing);
+    free (rows);
 }
 
-static void s_print_missing (FILE *out, const char *node, const json_t *machines)
+static void s_print_missing (FILE *out, const node_row_t *row)
 {
-    json_int_t count = json_integer_value (json_object_get (machines, "missing_shards"));
-    json_int_t bytes = json_integer_value (json_object_get (machines, "lacking_bytes"));
-    fprintf (out, "note: %" JSON_INTEGER_FORMAT " shard%s of %s %s not started; ", count,
-             count == 1 ? "" : "s", node, count == 1 ? "has" : "have");
-    if (bytes > 0)
+    unsigned count = row->missing->missing_shards;
+    char *node = print_text (row->name, false);
+    fprintf (out, "note: %u shard%s of %s %s not started; ", count, count == 1 ? "" : "s", node,
+             count == 1 ? "has" : "have");
+    if (row->missing->lacking_bytes > 0)
         fprintf (out,
-                 "its disk lacks %" JSON_INTEGER_FORMAT
-                 " MB: make room and restart it, or lower node/shards\n",
-                 (bytes >> 20) + 1);
+                 "its disk lacks %" PRIu64 " MB: make room and restart it, or lower node/shards\n",
+                 (row->missing->lacking_bytes >> 20) + 1);
     else
         fputs ("if that lasts, its log says why\n", out);
+    free (node);
 }
 
-void shard_note_print (FILE *out, const json_t *view)
+static void s_print_advice (FILE *out, const node_row_t *row)
 {
-    json_t *advised = json_object_get (view, "advised_shards");
-    json_t *missing = json_object_get (view, "missing_shards");
-    for (void *at = json_object_iter (missing); at; at = json_object_iter_next (missing, at))
-        s_print_missing (out, json_object_iter_key (at), json_object_iter_value (at));
-    for (void *at = json_object_iter (advised); at; at = json_object_iter_next (advised, at))
-        fprintf (out,
-                 "note: the threads of %s are busy, and its machine has idle cores; node/shards = "
-                 "%" JSON_INTEGER_FORMAT " would use them (see deployment.md)\n",
-                 json_object_iter_key (at), json_integer_value (json_object_iter_value (at)));
+    char *node = print_text (row->name, false);
+    fprintf (out,
+             "note: the threads of %s are busy, and its machine has idle cores; node/shards = %u "
+             "would use them (see deployment.md)\n",
+             node, row->advised);
+    free (node);
+}
+
+void shard_note_print (FILE *out, const status_reply_t *view, const replies_t *replies)
+{
+    size_t count;
+    node_row_t *rows = s_collect (view, replies, &count);
+    for (size_t i = 0; i < count; i++)
+        if (rows[i].missing)
+            s_print_missing (out, &rows[i]);
+    for (size_t i = 0; i < count; i++)
+        if (rows[i].advised > 0)
+            s_print_advice (out, &rows[i]);
+    free (rows);
 }

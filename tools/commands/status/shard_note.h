@@ -10,12 +10,13 @@
 #include <jansson.h>
 #include <stdio.h>
 
-/*  Gives `view`, a reply to `status`, the object `advised_shards` if there is any advice. That
- *  maps the names of nodes to numbers. `replies` maps names to further replies, and may be NULL.
- *  `view` also gets `missing_shards`, which maps the names of nodes to the `machines` of their
- *  replies. */
-void shard_note_add (json_t *view, const json_t *replies);
-/*  Prints a line for each node in `advised_shards` and `missing_shards` of the view. */
-void shard_note_print (FILE *out, const json_t *view);
+#include "tools/cli/replies.h"
+
+/*  Gives the document the object `advised_shards` if there is any advice. That maps the names of
+ *  nodes to numbers. It also gets `missing_shards`, which maps the names of nodes to the `machines`
+ *  of their replies to `status`. `view` tells which node a shard belongs to. */
+void shard_note_add (json_t *document, const status_reply_t *view, const replies_t *replies);
+/*  Prints a line for each of those nodes. */
+void shard_note_print (FILE *out, const status_reply_t *view, const replies_t *replies);
 
 #endif

@@ -21,7 +21,7 @@ source_t *stream_set_add (stream_set_t *self, const char *endpoint, const uint8_
     return &self->sources[self->count++];
 }
 
-static void s_remove (stream_set_t *self, source_t *source)
+void stream_set_remove (stream_set_t *self, source_t *source)
 {
     source_t *last = &self->sources[--self->count];
     stream_end (&source->stream);
@@ -32,7 +32,7 @@ static void s_remove (stream_set_t *self, source_t *source)
 void stream_set_clear (stream_set_t *self)
 {
     while (self->count > 0)
-        s_remove (self, self->sources);
+        stream_set_remove (self, self->sources);
     free (self->sources);
     self->sources = NULL;
     broadcast_clear (&self->nodes);
@@ -54,21 +54,22 @@ static source_t *s_source_at (const stream_set_t *self, const char *endpoint)
     return NULL;
 }
 
-/*  Gives a member that was asked its stream. An endpoint has one stream only, or a member that
- *  takes the address of a dead one would be heard twice. */
-static void s_follow (stream_set_t *self, const callee_t *member, const char *endpoint)
+/*  An endpoint has one stream only, or a member that takes the address of a dead one would be heard
+ *  twice. */
+static void s_follow (stream_set_t *self, const callee_t *member, const char *endpoint,
+                      bool answers)
 {
     const uint8_t *key = member->contact.key.public_key;
     source_t *own = s_source_of (self, member->name), *there = s_source_at (self, endpoint);
-    if ((own && own->up) || (!member->answered && (own || there)))
+    if ((own && own->up) || (!answers && (own || there)))
         return;
     if (own && own != there) { /* The member has moved. */
-        s_remove (self, own);
+        stream_set_remove (self, own);
         there = s_source_at (self, endpoint);
     }
     if (there && self->nodes.options->certificate &&
         memcmp (there->stream.key, key, CW_KEY_BYTES) != 0) {
-        s_remove (self, there);
+        stream_set_remove (self, there);
         there = NULL;
     }
     if (there || (there = stream_set_add (self, endpoint, key)) != NULL) {
@@ -77,12 +78,18 @@ static void s_follow (stream_set_t *self, const callee_t *member, const char *en
     }
 }
 
+void stream_set_follow (stream_set_t *self, const callee_t *member, bytes_t monitor, bool answers)
+{
+    char *endpoint = stream_endpoint (member->contact.endpoint, monitor);
+    if (endpoint)
+        s_follow (self, member, endpoint, answers);
+    free (endpoint);
+}
+
 static bool s_is_present (const status_reply_t *view, const char *name)
 {
-    for (size_t i = 0; i < view->members.count; i++)
-        if (bytes_equal (view->members.items[i].name, bytes_text (name)))
-            return !node_view_is_gone (&view->members.items[i]);
-    return false;
+    const member_status_t *member = node_view_find (view, bytes_text (name));
+    return member && !node_view_is_gone (member);
 }
 
 /*  A stream that is still connected stays, because the view may lag behind. */
@@ -91,7 +98,7 @@ static void s_take_view (stream_set_t *self, const status_reply_t *view)
     broadcast_update (&self->nodes, view, false);
     for (size_t i = self->count; i-- > 0 && self->count > 1;)
         if (!self->sources[i].up && !s_is_present (view, self->sources[i].member))
-            s_remove (self, &self->sources[i]);
+            stream_set_remove (self, &self->sources[i]);
 }
 
 static void s_end_round (stream_set_t *self)
@@ -103,11 +110,7 @@ static void s_end_round (stream_set_t *self)
         callee_t *member = self->nodes.members[(self->turn + i) % self->nodes.count];
         if (member->skipped || member->stranger)
             continue;
-        const contact_t *node = &member->contact;
-        char *endpoint = stream_endpoint (node->endpoint, node->answer.status.monitor);
-        if (endpoint)
-            s_follow (self, member, endpoint);
-        free (endpoint);
+        stream_set_follow (self, member, member->contact.answer.status.monitor, member->answered);
         const member_status_t *own =
             member->answered ? node_view_own (&member->contact.answer.status) : NULL;
         if (!has_view && own && !node_view_is_gone (own)) {
@@ -138,7 +141,7 @@ int stream_set_track (stream_set_t *self, uint64_t now_ms)
         return (int) (self->ask_ms - now_ms);
     if (!self->asking)
         s_begin_round (self);
-    self->asking = broadcast_work (&self->nodes, "status", BROADCAST_BRIEF_MS, NULL) > 0;
+    self->asking = broadcast_work (&self->nodes, NULL) > 0;
     if (self->asking)
         return BROADCAST_POLL_MS;
     s_end_round (self);

@@ -1,4 +1,4 @@
-/*  stream_set.h - the streams that `cartwheel monitor` follows, and how they track the members.
+/*  stream_set.h - the streams that `cartwheel monitor` and the dashboard follow, one a member.
  *
  *  With --all, members come and go while the command runs. Once a second, the set asks one member
  *  in turn for its `status`, so that no single node must live. It also asks each member whose
@@ -13,7 +13,7 @@
 
 typedef struct {
     stream_t stream;
-    char *member; /* its node's name; owned; only stream_set_track needs it */
+    char *member; /* its node's name; owned; NULL in a set that follows no members */
     bool up;
     bool lost;    /* the stream has ended, and that was reported */
     bool refused; /* The node has refused it since, and that was reported. */
@@ -35,6 +35,12 @@ typedef struct {
 /*  Adds a stream. `key` is its node's, with CURVE. Returns NULL if the endpoint is invalid. The
  *  result is valid until the set changes. */
 source_t *stream_set_add (stream_set_t *self, const char *endpoint, const uint8_t *key);
+
+/*  Gives a member its stream, unless the one that it has is `up`. `monitor` is the endpoint in its
+ *  last `status`, or empty. A member that does not answer takes no stream from another one. */
+void stream_set_follow (stream_set_t *self, const callee_t *member, bytes_t monitor, bool answers);
+/*  Ends a stream. The sources behind it move up. */
+void stream_set_remove (stream_set_t *self, source_t *source);
 
 /*  Follows the members that have joined, and forgets those that are gone. Returns the ms after
  *  which it must be called again. */

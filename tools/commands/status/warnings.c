@@ -1,29 +1,45 @@
 /*  warnings.c - see warnings.h. */
 #include "warnings.h"
 
-json_t *warnings_collect (const json_t *view, const json_t *replies, warnings_check_t *check)
+#include <stdlib.h>
+
+#include "messages/memory.h"
+#include "tools/common/print.h"
+
+void warnings_add (warnings_t *self, char *sentence)
 {
-    json_t *warnings = json_array (), *all = (json_t *) replies;
-    check (warnings, view);
-    for (void *at = json_object_iter (all); at; at = json_object_iter_next (all, at)) {
-        const json_t *reply = json_object_iter_value (at);
-        if (!json_equal (json_object_get (reply, "node"), json_object_get (view, "node")))
-            check (warnings, reply);
-    }
-    return warnings;
+    char *text = print_text (bytes_text (sentence), false);
+    free (sentence);
+    for (size_t i = 0; i < self->count; i++)
+        if (!strcmp (self->items[i], text)) {
+            free (text);
+            return;
+        }
+    self->items = memory_grow (self->items, self->count, sizeof *self->items);
+    self->items[self->count++] = text;
 }
 
-void warnings_attach (json_t *document, const char *name, json_t **warnings_p)
+static void s_free (warnings_t self)
 {
-    if (json_array_size (*warnings_p) > 0)
-        json_object_set (document, name, *warnings_p);
-    json_decref (*warnings_p);
-    *warnings_p = NULL;
+    for (size_t i = 0; i < self.count; i++)
+        free (self.items[i]);
+    free (self.items);
 }
 
-void warnings_print (FILE *out, const json_t *document, const char *name)
+void warnings_attach (warnings_t self, json_t *document, const char *name)
 {
-    const json_t *warnings = json_object_get (document, name);
-    for (size_t i = 0; i < json_array_size (warnings); i++)
-        fprintf (out, "warning: %s\n", json_string_value (json_array_get (warnings, i)));
+    json_t *sentences = json_array ();
+    for (size_t i = 0; i < self.count; i++)
+        json_array_append_new (sentences, json_string (self.items[i]));
+    if (self.count > 0)
+        json_object_set (document, name, sentences);
+    json_decref (sentences);
+    s_free (self);
+}
+
+void warnings_print (warnings_t self, FILE *out)
+{
+    for (size_t i = 0; i < self.count; i++)
+        fprintf (out, "warning: %s\n", self.items[i]);
+    s_free (self);
 }

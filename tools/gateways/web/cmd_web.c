@@ -32,7 +32,7 @@ static void s_serve (server_t *server, poller_t *poller, event_feed_t *events,
     do {
         monitor_search_t *search = cluster_monitor_take_search (cluster);
         if (search)
-            poller_meet (poller, search->answers[0].frame);
+            poller_meet (poller, &search->answers[0].status);
         monitor_search_destroy (&search);
         poller_work (poller);
         event_feed_work (events, poller);

@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_EVENT_FEED_H
 #define CARTWHEEL_EVENT_FEED_H
 
-#include "tools/commands/status/stream.h"
+#include "tools/commands/status/stream_set.h"
 #include "poller.h"
 
 typedef struct {
@@ -22,8 +22,7 @@ typedef struct {
 
 typedef struct {
     const char *monitor; /* the one stream to follow; NULL: that of each node */
-    stream_t *followed;
-    size_t count;
+    stream_set_t streams;
     uint64_t due_ms;       /* when to update the list of streams */
     event_ring_t rings[2]; /* by whether their events are routine */
     uint64_t next;         /* the number of the next event */

@@ -10,100 +10,118 @@
 
 #include "messages/memory.h"
 #include "status_report.h"
+#include "tools/cli/node_view.h"
+#include "messages/record_field.h"
+#include "tools/cli/region_report.h"
+#include "tools/commands/status/follower_note.h"
+#include "tools/commands/status/gateway_note.h"
+#include "tools/common/print.h"
 #include "tools/gateways/shared/listener.h"
 
 #define INCOMPLETE_LAG_S 1e9 /* of a backup whose first copy is not complete */
 
+#define STATUS(field) RECORD_FIELD (status_reply, field)
+#define STATS(field) RECORD_FIELD (stats_reply, field)
+#define GATEWAY(field) RECORD_FIELD (gateway_status, field)
+
+/*  What one scrape is made of. */
+typedef struct {
+    FILE *out;
+    const poller_t *poller;
+    const status_reply_t *view; /* NULL: no node answers */
+    observed_nodes_t nodes;
+    replies_t replies; /* to `status` */
+} scrape_t;
+
 typedef struct {
     const char *name; /* without the prefix */
     bool counter;
-    bool of_status; /* a field of the reply to `status`, not to `stats` */
-    const char *field;
+    record_field_t field; /* of `status` or `stats`; for a text, whether there is one */
     const char *help;
 } metric_t;
 
 static const metric_t s_metrics[] = {
-    {"node_ready", false, true, "ready",
+    {"node_ready", false, STATUS (ready),
      "Whether the node is a member whose slots all answer reads."},
-    {"node_uptime_seconds", false, true, "uptime", "Time since the node's process started."},
-    {"ring_version", false, true, "version", "Version of the ring that the node knows."},
-    {"second_cluster", false, true, "second_cluster",
+    {"node_uptime_seconds", false, STATUS (uptime), "Time since the node's process started."},
+    {"ring_version", false, STATUS (version), "Version of the ring that the node knows."},
+    {"second_cluster", false, STATUS (second_cluster),
      "Whether this cluster and another one of its name claim the same address."},
-    {"replicas", false, true, "n", "The fewest slots that a partition has: the cluster's n."},
-    {"replicas_wanted", false, true, "replicas", "The n that all partitions are to have."},
-    {"replicas_steps", false, true, "steps", "Slots that have yet to open or close for that n."},
-    {"partitions_unreadable", false, true, "unreadable",
+    {"replicas", false, STATUS (n), "The fewest slots that a partition has: the cluster's n."},
+    {"replicas_wanted", false, STATUS (replicas), "The n that all partitions are to have."},
+    {"replicas_steps", false, STATUS (steps), "Slots that have yet to open or close for that n."},
+    {"partitions_unreadable", false, STATUS (unreadable),
      "Partitions whose keys cannot be read through the node: too few owners answer."},
-    {"partitions_unwritable", false, true, "unwritable",
+    {"partitions_unwritable", false, STATUS (unwritable),
      "Partitions whose keys cannot be written through the node: too few nodes take them."},
-    {"partitions_undecidable", false, true, "undecidable",
+    {"partitions_undecidable", false, STATUS (undecidable),
      "Partitions whose conditional writes fail through the node: too few owners can vote."},
-    {"reads_spare_nodes", false, true, "spare_reads",
+    {"reads_spare_nodes", false, STATUS (spare_reads),
      "How many more nodes may fail, whichever they are, before some key cannot be read."},
-    {"writes_spare_nodes", false, true, "spare_writes",
+    {"writes_spare_nodes", false, STATUS (spare_writes),
      "How many more nodes may fail, whichever they are, before some key cannot be written."},
-    {"votes_spare_nodes", false, true, "spare_votes",
+    {"votes_spare_nodes", false, STATUS (spare_votes),
      "How many more nodes may fail, whichever they are, before some conditional write fails."},
-    {"gets_total", true, false, "gets", "Requests get that the node coordinated."},
-    {"puts_total", true, false, "puts", "Requests put that the node coordinated."},
-    {"deletes_total", true, false, "deletes", "Requests delete that the node coordinated."},
-    {"adds_total", true, false, "adds", "Requests add that the node coordinated."},
-    {"known_resends_total", true, false, "known_resends",
+    {"gets_total", true, STATS (gets), "Requests get that the node coordinated."},
+    {"puts_total", true, STATS (puts), "Requests put that the node coordinated."},
+    {"deletes_total", true, STATS (deletes), "Requests delete that the node coordinated."},
+    {"adds_total", true, STATS (adds), "Requests add that the node coordinated."},
+    {"known_resends_total", true, STATS (known_resends),
      "Resent writes that the node did not store a second time."},
-    {"resend_window_seconds", false, false, "resend_window",
+    {"resend_window_seconds", false, STATS (resend_window),
      "The age of the oldest write that the node remembers for its resends."},
-    {"expired_values_total", true, false, "expired", "Values removed here after their ttl."},
-    {"expiring_keys", false, false, "expiring", "Keys here that have a value with a ttl."},
-    {"expiry_blocked", false, true, "expiry_waits",
+    {"expired_values_total", true, STATS (expired), "Values removed here after their ttl."},
+    {"expiring_keys", false, STATS (expiring), "Keys here that have a value with a ttl."},
+    {"expiry_blocked", false, STATUS (expiry_waits),
      "Whether expired values stay here because a member is down."},
-    {"not_found_total", true, false, "not_found", "Gets of keys without a live value."},
-    {"conflicts_total", true, false, "conflicts", "Gets that answered more than one value."},
-    {"read_repairs_total", true, false, "read_repairs", "Replicas mended after a get."},
-    {"hints_stored_total", true, false, "hints_stored", "Hints taken for unreachable owners."},
-    {"hints_delivered_total", true, false, "hints_delivered", "Hints handed to their owners."},
-    {"hints_refused_total", true, false, "hints_refused",
+    {"not_found_total", true, STATS (not_found), "Gets of keys without a live value."},
+    {"conflicts_total", true, STATS (conflicts), "Gets that answered more than one value."},
+    {"read_repairs_total", true, STATS (read_repairs), "Replicas mended after a get."},
+    {"hints_stored_total", true, STATS (hints_stored), "Hints taken for unreachable owners."},
+    {"hints_delivered_total", true, STATS (hints_delivered), "Hints handed to their owners."},
+    {"hints_refused_total", true, STATS (hints_refused),
      "Writes for unreachable owners that were not kept, for limits/hints was reached."},
-    {"anti_entropy_exchanges_total", true, false, "anti_entropy_exchanges",
+    {"anti_entropy_exchanges_total", true, STATS (anti_entropy_exchanges),
      "Comparisons of a partition with another owner."},
-    {"anti_entropy_repairs_total", true, false, "anti_entropy_repairs",
+    {"anti_entropy_repairs_total", true, STATS (anti_entropy_repairs),
      "Keys mended by such comparisons."},
-    {"received_bytes_total", true, false, "bytes_in", "Bytes of requests from clients."},
-    {"sent_bytes_total", true, false, "bytes_out", "Bytes of replies to clients."},
-    {"hints", false, false, "hints", "Hints that wait here for other nodes."},
-    {"hint_oldest_seconds", false, false, "hint_oldest", "Age of the oldest of them."},
-    {"hints_full", false, false, "hints_full", "Whether limits/hints is reached."},
-    {"keys", false, false, "keys", "Keys that the node holds, an estimate."},
-    {"tombstones", false, false, "tombstones", "Deleted keys that are not purged yet."},
-    {"purge_overdue_seconds", false, true, "purge_overdue",
+    {"received_bytes_total", true, STATS (bytes_in), "Bytes of requests from clients."},
+    {"sent_bytes_total", true, STATS (bytes_out), "Bytes of replies to clients."},
+    {"hints", false, STATS (hints), "Hints that wait here for other nodes."},
+    {"hint_oldest_seconds", false, STATS (hint_oldest), "Age of the oldest of them."},
+    {"hints_full", false, STATS (hints_full), "Whether limits/hints is reached."},
+    {"keys", false, STATS (keys), "Keys that the node holds, an estimate."},
+    {"tombstones", false, STATS (tombstones), "Deleted keys that are not purged yet."},
+    {"purge_overdue_seconds", false, STATUS (purge_overdue),
      "How long expired or deleted keys here have been overdue for their purge."},
-    {"transfers", false, false, "transfers", "Slots on the move or being rebuilt here."},
-    {"peers_up", false, false, "peers_up", "Other members that the node reaches."},
-    {"peers_down", false, false, "peers_down", "Other members that the node does not reach."},
-    {"requests_in_flight", false, false, "in_flight", "Requests in progress."},
-    {"requests_in_flight_limit", false, false, "in_flight_limit",
+    {"transfers", false, STATS (transfers), "Slots on the move or being rebuilt here."},
+    {"peers_up", false, STATS (peers_up), "Other members that the node reaches."},
+    {"peers_down", false, STATS (peers_down), "Other members that the node does not reach."},
+    {"requests_in_flight", false, STATS (in_flight), "Requests in progress."},
+    {"requests_in_flight_limit", false, STATS (in_flight_limit),
      "How many there may be before new ones are refused."},
-    {"background_allowance", false, false, "allowance",
+    {"background_allowance", false, STATS (allowance),
      "How much background work may do now, of 64."},
-    {"background_paused", false, false, "paused",
+    {"background_paused", false, STATS (paused),
      "Kinds of background work that an operator has paused here."},
-    {"memory_bytes", false, false, "rss", "Resident memory of the node's process."},
-    {"cache_hits_total", true, false, "cache_hits", "Pages that were found in store/cache."},
-    {"cache_misses_total", true, false, "cache_misses", "Pages that were read into store/cache."},
-    {"cache_size_bytes", false, false, "cache_size", "What store/cache may take."},
-    {"cache_used_bytes", false, false, "cache_used", "What it takes now, an estimate."},
-    {"disk_waits_total", true, false, "disk_waits",
+    {"memory_bytes", false, STATS (rss), "Resident memory of the node's process."},
+    {"cache_hits_total", true, STATS (cache_hits), "Pages that were found in store/cache."},
+    {"cache_misses_total", true, STATS (cache_misses), "Pages that were read into store/cache."},
+    {"cache_size_bytes", false, STATS (cache_size), "What store/cache may take."},
+    {"cache_used_bytes", false, STATS (cache_used), "What it takes now, an estimate."},
+    {"disk_waits_total", true, STATS (disk_waits),
      "Reads and writes of a key that waited for a page from the disk."},
-    {"disk_waiting", false, false, "disk_waiting", "Those that wait now."},
-    {"disk_stalls_total", true, false, "disk_stalls",
+    {"disk_waiting", false, STATS (disk_waiting), "Those that wait now."},
+    {"disk_stalls_total", true, STATS (disk_stalls),
      "Times that all requests waited with one, because its pages did not stay in memory."},
-    {"disk_used_bytes", false, false, "disk", "What the node's data folder takes."},
-    {"disk_free_bytes", false, false, "disk_free", "What is left on its file system."},
-    {"disk_full", false, false, "disk_full", "Whether the node takes no writes for want of room."},
-    {"near_limit_writes_total", true, true, "near_limit",
+    {"disk_used_bytes", false, STATS (disk), "What the node's data folder takes."},
+    {"disk_free_bytes", false, STATS (disk_free), "What is left on its file system."},
+    {"disk_full", false, STATS (disk_full), "Whether the node takes no writes for want of room."},
+    {"near_limit_writes_total", true, STATUS (near_limit),
      "Writes that have grown a key to 80 % of a limit or more."},
-    {"scrub_end_timestamp_seconds", false, true, "scrubbed",
+    {"scrub_end_timestamp_seconds", false, STATUS (scrubbed),
      "When the node last finished reading all its pages."},
-    {"aside_folders", false, true, "asides",
+    {"aside_folders", false, STATUS (asides),
      "Damaged or outdated stores that the node has set aside, and keeps in its data folder."},
 };
 
@@ -112,391 +130,363 @@ static void s_head (FILE *out, const char *name, const char *type, const char *h
     fprintf (out, "# HELP cartwheel_%s %s\n# TYPE cartwheel_%s %s\n", name, help, name, type);
 }
 
-/*  Quotes a label's value. print.h has already escaped a node's control characters. */
-static void s_quote (FILE *out, const char *text)
+/*  Writes `name="value"` after `before`. The value is escaped as by print_json. */
+static void s_label (FILE *out, char before, const char *name, bytes_t value)
 {
-    fputc ('"', out);
-    for (; *text; text++) {
-        if (*text == '"' || *text == '\\' || *text == '\n')
+    char *text = print_text (value, true);
+    fprintf (out, "%c%s=\"", before, name);
+    for (const char *at = text; *at; at++) {
+        if (*at == '"' || *at == '\\')
             fputc ('\\', out);
-        fputc (*text == '\n' ? 'n' : *text, out);
+        fputc (*at, out);
     }
     fputc ('"', out);
+    free (text);
+}
+
+/*  Begins a sample with its first label. */
+static void s_begin (FILE *out, const char *name, const char *label, bytes_t value)
+{
+    fprintf (out, "cartwheel_%s", name);
+    s_label (out, '{', label, value);
 }
 
 static void s_sample (FILE *out, const char *name, const target_t *target)
 {
-    fprintf (out, "cartwheel_%s{node=", name);
-    s_quote (out, target->name ? target->name : target->contact.endpoint);
+    bytes_t node = poller_name (target);
+    s_begin (out, name, "node",
+             node.size > 0 ? node : bytes_text (target->callee.contact.endpoint));
 }
 
-/*  The next node to report, from `*at` on, or NULL. */
-static const target_t *s_each (const poller_t *poller, size_t *at)
+/*  The next node that answers, from `*at` on, or NULL. */
+static const target_t *s_each (const scrape_t *self, size_t *at)
 {
-    while (*at < poller->count) {
-        const target_t *target = poller->targets[(*at)++];
-        if (poller_answers (target) && poller_shows (poller, target))
+    while (*at < self->nodes.count) {
+        const target_t *target = self->nodes.items[(*at)++].target;
+        if (poller_answers (target))
             return target;
     }
     return NULL;
 }
 
-/*  Returns the status that names the machines, if each replica of a key can have its own. Else a
- *  machine is not what fails, and the result is NULL. */
-static const json_t *s_machines_view (const poller_t *poller)
+/*  Returns true if each replica of a key can have its own machine. Otherwise a machine is not what
+ *  fails. */
+static bool s_names_machines (const status_reply_t *view)
 {
-    const target_t *source = poller_view_source (poller);
-    const json_t *view = source ? source->status : NULL,
-                 *members = json_object_get (view, "members");
-    json_t *names = json_object ();
-    for (size_t i = 0; i < json_array_size (members); i++) {
-        const char *name =
-            json_string_value (json_object_get (json_array_get (members, i), "machine"));
-        json_object_set_new (names, name ? name : "", json_true ());
-    }
-    bool apart =
-        json_is_true (json_object_get (json_object_get (view, "machines"), "spread")) &&
-        (json_int_t) json_object_size (names) >= json_integer_value (json_object_get (view, "n"));
-    json_decref (names);
-    return apart ? view : NULL;
+    return view && view->machines.spread && node_view_count_machines (view) >= view->n;
 }
 
-static const json_t *s_observed (const json_t *observations, const target_t *target,
-                                 const char *field)
+/*  Returns the node's region by the last status of any node, also if none answers now. */
+static bytes_t s_region (const poller_t *poller, bytes_t name)
 {
-    return json_object_get (json_object_get (observations, target->name), field);
-}
-
-static void s_up (FILE *out, const poller_t *poller, const json_t *observations)
-{
-    s_head (out, "node_up", "gauge", "Whether the node, its peer port and its disk answer.");
-    const json_t *view = s_machines_view (poller);
-    for (size_t i = 0; i < poller->count; i++)
-        if (poller_shows (poller, poller->targets[i])) {
-            const char *region = report_region (poller, poller->targets[i]->name);
-            s_sample (out, "node_up", poller->targets[i]);
-            if (region) {
-                fputs (",region=", out);
-                s_quote (out, region);
-            }
-            const json_t *machine =
-                json_object_get (poller_member (view, poller->targets[i]->name), "machine");
-            if (json_is_string (machine)) {
-                fputs (",machine=", out);
-                s_quote (out, json_string_value (machine));
-            }
-            fprintf (out, "} %d\n",
-                     poller_answers (poller->targets[i]) &&
-                         !s_observed (observations, poller->targets[i], "fault"));
-        }
-}
-
-static void s_refuses (FILE *out, const poller_t *poller)
-{
-    s_head (out, "node_refuses", "gauge",
-            "Whether the node runs, but refuses the dashboard's credentials.");
-    for (size_t i = 0; i < poller->count; i++)
-        if (poller_shows (poller, poller->targets[i])) {
-            s_sample (out, "node_refuses", poller->targets[i]);
-            fprintf (out, "} %d\n", poller_refusal (poller, poller->targets[i]) != NULL);
-        }
-}
-
-static void s_info (FILE *out, const poller_t *poller)
-{
-    const target_t *target;
-    s_head (out, "node_info", "gauge", "Always 1, with the version of the node's program.");
-    for (size_t i = 0; (target = s_each (poller, &i));) {
-        const char *version = json_string_value (json_object_get (target->pong, "version"));
-        if (!version)
-            continue;
-        s_sample (out, "node_info", target);
-        fputs (",version=", out);
-        s_quote (out, version);
-        fputs ("} 1\n", out);
-    }
-}
-
-static void s_metric (FILE *out, const poller_t *poller, const metric_t *metric)
-{
-    const target_t *target;
-    s_head (out, metric->name, metric->counter ? "counter" : "gauge", metric->help);
-    for (size_t i = 0; (target = s_each (poller, &i));) {
-        const json_t *value =
-            json_object_get (metric->of_status ? target->status : target->stats, metric->field);
-        if (json_is_string (value)) /* a name: whether there is one */
-            value = json_boolean (json_string_length (value) > 0);
-        if (!json_is_integer (value) && !json_is_boolean (value))
-            continue;
-        s_sample (out, metric->name, target);
-        fprintf (out, "} %" JSON_INTEGER_FORMAT "\n",
-                 json_is_integer (value) ? json_integer_value (value) : json_is_true (value));
-    }
-}
-
-static void s_clocks (FILE *out, const poller_t *poller, const json_t *observations)
-{
-    s_head (out, "clock_offset_seconds", "gauge",
-            "How far the node's clock is ahead of the median of all; negative: behind.");
     for (size_t i = 0; i < poller->count; i++) {
-        const target_t *target = poller->targets[i];
-        const json_t *offset = s_observed (observations, target, "clock_offset");
-        if (!offset || !poller_answers (target) || !poller_shows (poller, target))
-            continue;
-        s_sample (out, "clock_offset_seconds", target);
-        fprintf (out, "} %.3f\n", (double) json_integer_value (offset) / 1e3);
+        const member_status_t *member = node_view_find (poller_status (poller->targets[i]), name);
+        if (member)
+            return member->region;
+    }
+    return (bytes_t){0};
+}
+
+static void s_up (const scrape_t *self)
+{
+    FILE *out = self->out;
+    s_head (out, "node_up", "gauge", "Whether the node, its peer port and its disk answer.");
+    bool names_machines = s_names_machines (self->view);
+    for (size_t i = 0; i < self->nodes.count; i++) {
+        const target_t *target = self->nodes.items[i].target;
+        bytes_t name = poller_name (target), region = s_region (self->poller, name);
+        const member_status_t *member = names_machines ? node_view_find (self->view, name) : NULL;
+        s_sample (out, "node_up", target);
+        if (region.size > 0)
+            s_label (out, ',', "region", region);
+        if (member)
+            s_label (out, ',', "machine", member->machine);
+        fprintf (out, "} %d\n", poller_answers (target) && self->nodes.items[i].fault.size == 0);
     }
 }
 
-static void s_overloads (FILE *out, const poller_t *poller)
+static void s_refuses (const scrape_t *self)
+{
+    s_head (self->out, "node_refuses", "gauge",
+            "Whether the node runs, but refuses the dashboard's credentials.");
+    for (size_t i = 0; i < self->nodes.count; i++) {
+        const target_t *target = self->nodes.items[i].target;
+        s_sample (self->out, "node_refuses", target);
+        fprintf (self->out, "} %d\n", poller_refusal (self->poller, target) != NULL);
+    }
+}
+
+static void s_info (const scrape_t *self)
+{
+    const target_t *target;
+    s_head (self->out, "node_info", "gauge", "Always 1, with the version of the node's program.");
+    for (size_t i = 0; (target = s_each (self, &i));) {
+        if (!HAS (ping_reply, &target->pong.ping, version))
+            continue;
+        s_sample (self->out, "node_info", target);
+        s_label (self->out, ',', "version", target->pong.ping.version);
+        fputs ("} 1\n", self->out);
+    }
+}
+
+static void s_metric (const scrape_t *self, const metric_t *metric)
+{
+    const target_t *target;
+    s_head (self->out, metric->name, metric->counter ? "counter" : "gauge", metric->help);
+    for (size_t i = 0; (target = s_each (self, &i));) {
+        const void *reply = metric->field.schema == &status_reply_schema
+                                ? (const void *) poller_status (target)
+                                : poller_stats (target);
+        if (!record_field_is_given (metric->field, reply))
+            continue;
+        s_sample (self->out, metric->name, target);
+        fprintf (self->out, "} %" PRIu64 "\n", record_field_number (metric->field, reply));
+    }
+}
+
+static void s_clocks (const scrape_t *self)
+{
+    s_head (self->out, "clock_offset_seconds", "gauge",
+            "How far the node's clock is ahead of the median of all; negative: behind.");
+    for (size_t i = 0; i < self->nodes.count; i++) {
+        const observed_node_t *node = &self->nodes.items[i];
+        if (!node->has_clock_offset || !poller_answers (node->target))
+            continue;
+        s_sample (self->out, "clock_offset_seconds", node->target);
+        fprintf (self->out, "} %.3f\n", (double) node->clock_offset / 1e3);
+    }
+}
+
+static void s_overloads (const scrape_t *self)
 {
     static const char *const resources[] = {"cpu", "disk", "link"};
     const target_t *target;
-    s_head (out, "node_overloaded", "gauge",
+    s_head (self->out, "node_overloaded", "gauge",
             "Whether the node refuses requests, because the resource is short.");
-    for (size_t i = 0; (target = s_each (poller, &i));) {
-        const json_t *member = poller_member (target->status, target->name);
-        const char *lacking = json_string_value (json_object_get (member, "overload"));
-        bool link = json_is_true (json_object_get (member, "link_bound"));
+    for (size_t i = 0; (target = s_each (self, &i));) {
+        const member_status_t *own = node_view_own (poller_status (target));
         for (size_t k = 0; k < sizeof resources / sizeof *resources; k++) {
-            s_sample (out, "node_overloaded", target);
-            fprintf (out, ",resource=\"%s\"} %d\n", resources[k],
-                     (lacking && strcmp (lacking, resources[k]) == 0) ||
-                         (link && strcmp ("link", resources[k]) == 0));
+            s_sample (self->out, "node_overloaded", target);
+            fprintf (self->out, ",resource=\"%s\"} %d\n", resources[k],
+                     own && (bytes_equal (own->overload, bytes_text (resources[k])) ||
+                             (own->link_bound && strcmp ("link", resources[k]) == 0)));
         }
     }
 }
 
 /*  These have the label `region` in place of `node`. */
-static void s_regions (FILE *out, const poller_t *poller)
+static void s_regions (const scrape_t *self)
 {
     static const struct {
-        const char *name, *field;
-        double unit; /* 0: whether the field is neither false nor null */
-        const char *help;
+        const char *name, *help;
     } metrics[] = {
-        {"region_replicas", "n", 1, "Replicas that each key has in the region."},
-        {"region_nodes", "nodes", 1, "Members in the region."},
-        {"region_reachable", "reachable", 1, "Those that are reachable."},
-        {"region_can_lose", "can_lose", 0, "Whether another region has all its replicas ready."},
-        {"region_needed_for_locks", "needed", 0, "Whether conditional writes fail without it."},
-        {"region_lag_seconds", "lag_least", 1e3,
-         "Age of the oldest write that the region may lack."},
-        {"region_lag_known", "lag", 0, "Whether each node of the other regions has reported it."},
+        {"region_replicas", "Replicas that each key has in the region."},
+        {"region_nodes", "Members in the region."},
+        {"region_reachable", "Those that are reachable."},
+        {"region_can_lose", "Whether another region has all its replicas ready."},
+        {"region_needed_for_locks", "Whether conditional writes fail without it."},
+        {"region_lag_seconds", "Age of the oldest write that the region may lack."},
+        {"region_lag_known", "Whether each node of the other regions has reported it."},
     };
-    json_t *regions = report_regions (poller);
-    for (size_t i = 0; regions && i < sizeof metrics / sizeof *metrics; i++) {
-        s_head (out, metrics[i].name, "gauge", metrics[i].help);
-        for (size_t k = 0; k < json_array_size (regions); k++) {
-            const json_t *region = json_array_get (regions, k);
-            const json_t *value = json_object_get (region, metrics[i].field);
-            const char *name = json_string_value (json_object_get (region, "name"));
-            fprintf (out, "cartwheel_%s{region=", metrics[i].name);
-            s_quote (out, name ? name : "");
-            fprintf (out, "} %.12g\n",
-                     metrics[i].unit > 0 ? json_number_value (value) / metrics[i].unit
-                                         : !json_is_false (value) && !json_is_null (value));
+    region_rows_t rows =
+        self->view ? region_report_merge (self->view, &self->replies) : (region_rows_t){0};
+    for (size_t i = 0; rows.count > 0 && i < sizeof metrics / sizeof *metrics; i++) {
+        s_head (self->out, metrics[i].name, "gauge", metrics[i].help);
+        for (const region_row_t *row = rows.items; row < rows.items + rows.count; row++) {
+            const region_status_t *region = &row->region;
+            const double values[sizeof metrics / sizeof *metrics] = {
+                region->n,     (double) region->nodes, (double) region->reachable,
+                row->can_lose, region->needed,         (double) region->lag / 1e3,
+                row->lag_known};
+            s_begin (self->out, metrics[i].name, "region", region->name);
+            fprintf (self->out, "} %.12g\n", values[i]);
         }
     }
-    json_decref (regions);
-}
-
-static const char *s_text (const json_t *row, const char *name)
-{
-    const char *text = json_string_value (json_object_get (row, name));
-    return text ? text : "";
+    free (rows.items);
 }
 
 /*  This has the labels of a follower in place of `node`. */
-static void s_backups (FILE *out, const poller_t *poller)
+static void s_backups (const scrape_t *self)
 {
-    json_t *followers = report_followers (poller);
-    s_head (out, "backup_lag_seconds", "gauge",
+    follower_status_list_t rows = follower_note_merge (&self->replies);
+    s_head (self->out, "backup_lag_seconds", "gauge",
             "Age of the oldest write that the backup may lack.");
-    for (size_t i = 0; i < json_array_size (followers); i++) {
-        const json_t *row = json_array_get (followers, i), *lag = json_object_get (row, "lag");
-        fputs ("cartwheel_backup_lag_seconds{backup=", out);
-        s_quote (out, s_text (row, "name"));
-        fputs (",folder=", out);
-        s_quote (out, s_text (row, "folder"));
-        fprintf (out, "} %.3f\n", lag ? json_number_value (lag) / 1e3 : INCOMPLETE_LAG_S);
+    for (size_t i = 0; i < rows.count; i++) {
+        const follower_status_t *row = &rows.items[i];
+        s_begin (self->out, "backup_lag_seconds", "backup", row->name);
+        s_label (self->out, ',', "folder", row->folder);
+        fprintf (self->out, "} %.3f\n",
+                 HAS (follower_status, row, lag) ? (double) row->lag / 1e3 : INCOMPLETE_LAG_S);
     }
-    json_decref (followers);
+    free (rows.items);
 }
 
 /*  These have the labels of a gateway in place of `node`. */
-static void s_gateways (FILE *out, const poller_t *poller)
+static void s_gateways (const scrape_t *self)
 {
     static const struct {
-        const char *name, *field;
+        const char *name;
+        record_field_t field;
         double unit;
         const char *help;
     } metrics[] = {
-        {"gateway_requests_total", "requests", 1, "Commands or requests that it has answered."},
-        {"gateway_errors_total", "errors", 1, "Those that it or the cluster could not serve."},
-        {"gateway_latency_seconds", "p99", 1e6, "The p99 of its last report, or 0."},
-        {"gateway_overloaded_total", "overloaded", 1, "Redis commands that had waited too long."},
-        {"gateway_refused_total", "refused", 1, "Redis commands that it does not serve."},
-        {"gateway_merged_commands_total", "merged", 1, "Redis commands that it has merged."},
-        {"gateway_connections_rejected_total", "rejected", 1, "Connections that met its limit."},
-        {"gateway_certificate_expiry_timestamp_seconds", "certificate_expiry", 1e3,
+        {"gateway_requests_total", GATEWAY (requests), 1,
+         "Commands or requests that it has answered."},
+        {"gateway_errors_total", GATEWAY (errors), 1,
+         "Those that it or the cluster could not serve."},
+        {"gateway_latency_seconds", GATEWAY (p99), 1e6, "The p99 of its last report, or 0."},
+        {"gateway_overloaded_total", GATEWAY (overloaded), 1,
+         "Redis commands that had waited too long."},
+        {"gateway_refused_total", GATEWAY (refused), 1, "Redis commands that it does not serve."},
+        {"gateway_merged_commands_total", GATEWAY (merged), 1,
+         "Redis commands that it has merged."},
+        {"gateway_connections_rejected_total", GATEWAY (rejected), 1,
+         "Connections that met its limit."},
+        {"gateway_certificate_expiry_timestamp_seconds", GATEWAY (certificate_expiry), 1e3,
          "When its TLS certificate expires."},
     };
-    json_t *rows = report_services (poller, true);
-    rows = rows ? rows : json_array ();
-    const listener_t *page = poller->page;
-    if (page && page->tls.enabled)
-        json_array_append_new (rows,
-                               json_pack ("{s:s+,s:I}", "address", "web://", page->text,
-                                          "certificate_expiry", (json_int_t) page->tls.expiry_ms));
+    gateway_status_list_t rows = gateway_note_merge (&self->replies);
+    const listener_t *page = self->poller->page;
+    char *address = page && page->tls.enabled ? print_format ("web://%s", page->text) : NULL;
+    gateway_status_t own = {0};
+    if (address) {
+        GIVE (gateway_status, &own, address, bytes_text (address));
+        GIVE (gateway_status, &own, certificate_expiry, page->tls.expiry_ms);
+    }
     for (size_t i = 0; i < sizeof metrics / sizeof *metrics; i++) {
-        s_head (out, metrics[i].name, metrics[i].unit > 1 ? "gauge" : "counter", metrics[i].help);
-        for (size_t k = 0; k < json_array_size (rows); k++) {
-            const json_t *row = json_array_get (rows, k);
-            const json_t *value = json_object_get (row, metrics[i].field);
-            if (!value)
+        s_head (self->out, metrics[i].name, metrics[i].unit > 1 ? "gauge" : "counter",
+                metrics[i].help);
+        for (size_t k = 0; k <= rows.count; k++) {
+            const gateway_status_t *row = k < rows.count ? &rows.items[k] : &own;
+            if (!record_field_is_given (metrics[i].field, row))
                 continue;
-            fprintf (out, "cartwheel_%s{gateway=", metrics[i].name);
-            s_quote (out, s_text (row, "address"));
-            fputs (",machine=", out);
-            s_quote (out, s_text (row, "name"));
-            fprintf (out, "} %.*f\n", metrics[i].unit > 1 ? 6 : 0,
-                     json_number_value (value) / metrics[i].unit);
+            s_begin (self->out, metrics[i].name, "gateway", row->address);
+            s_label (self->out, ',', "machine", row->name);
+            fprintf (self->out, "} %.*f\n", metrics[i].unit > 1 ? 6 : 0,
+                     (double) record_field_number (metrics[i].field, row) / metrics[i].unit);
         }
     }
-    json_decref (rows);
+    free (address);
+    free (rows.items);
 }
 
-static void s_damage (FILE *out, const poller_t *poller)
+static void s_damage (const scrape_t *self)
 {
-    json_t *rows = report_services (poller, false);
-    s_head (out, "backup_reported_damage_seconds", "gauge",
+    const bytes_t scheme = bytes_text ("backup://");
+    gateway_status_list_t rows = gateway_note_merge_services (&self->replies);
+    s_head (self->out, "backup_reported_damage_seconds", "gauge",
             "When the backup has found a damaged or missing file, if within the last day.");
-    for (size_t i = 0; i < json_array_size (rows); i++) {
-        const json_t *row = json_array_get (rows, i);
-        const char *name = strstr (s_text (row, "address"), "://");
-        double time_ms = json_number_value (json_object_get (row, "damaged"));
-        if (!name || time_ms <= 0)
+    for (size_t i = 0; i < rows.count; i++) {
+        const gateway_status_t *row = &rows.items[i];
+        if (row->damaged == 0 || !bytes_begin (row->address, scheme))
             continue;
-        fputs ("cartwheel_backup_reported_damage_seconds{backup=", out);
-        s_quote (out, name + strlen ("://"));
-        fputs (",machine=", out);
-        s_quote (out, s_text (row, "name"));
-        fprintf (out, "} %.3f\n", time_ms / 1e3);
+        s_begin (self->out, "backup_reported_damage_seconds", "backup",
+                 bytes_view (row->address.data + scheme.size, row->address.size - scheme.size));
+        s_label (self->out, ',', "machine", row->name);
+        fprintf (self->out, "} %.3f\n", (double) row->damaged / 1e3);
     }
-    json_decref (rows);
+    free (rows.items);
 }
 
-static void s_cpu (FILE *out, const poller_t *poller)
+static void s_cpu (const scrape_t *self)
 {
     const target_t *target;
-    s_head (out, "cpu_seconds_total", "counter", "CPU time of the node's process.");
-    for (size_t i = 0; (target = s_each (poller, &i));) {
-        const json_t *used_ms = json_object_get (target->status, "cpu_ms");
-        if (!used_ms)
+    s_head (self->out, "cpu_seconds_total", "counter", "CPU time of the node's process.");
+    for (size_t i = 0; (target = s_each (self, &i));) {
+        if (!HAS (status_reply, poller_status (target), cpu_ms))
             continue;
-        s_sample (out, "cpu_seconds_total", target);
-        fprintf (out, "} %.3f\n", json_number_value (used_ms) / 1e3);
+        s_sample (self->out, "cpu_seconds_total", target);
+        fprintf (self->out, "} %.3f\n", (double) poller_status (target)->cpu_ms / 1e3);
     }
 }
 
-static void s_errors (FILE *out, const poller_t *poller)
+static void s_errors (const scrape_t *self)
 {
     const target_t *target;
-    s_head (out, "errors_total", "counter", "Replies that were neither ok nor not_found.");
-    for (size_t i = 0; (target = s_each (poller, &i));) {
-        const char *status;
-        json_t *value;
-        json_object_foreach (json_object_get (target->stats, "errors"), status, value)
-        {
-            s_sample (out, "errors_total", target);
-            fputs (",status=", out);
-            s_quote (out, status);
-            fprintf (out, "} %" JSON_INTEGER_FORMAT "\n", json_integer_value (value));
+    s_head (self->out, "errors_total", "counter", "Replies that were neither ok nor not_found.");
+    for (size_t i = 0; (target = s_each (self, &i));) {
+        const errors_t *errors = &poller_stats (target)->errors;
+        for (record_field_t field = {&errors_schema, 0}; field.index < errors_schema.count;
+             field.index++) {
+            if (!record_field_is_given (field, errors))
+                continue;
+            s_sample (self->out, "errors_total", target);
+            fprintf (self->out, ",status=\"%s\"} %" PRIu64 "\n",
+                     errors_schema.fields[field.index].name, record_field_number (field, errors));
         }
     }
 }
 
-/*  The fields of `stats` that begin with `op`. `labels` may be empty. */
-static void s_figures (FILE *out, const char *name, const target_t *target, const char *op,
-                       const char *labels)
-{
-    static const char *const figures[] = {"mean", "p50", "p99", "p999", "max"};
-    for (size_t i = 0; i < sizeof figures / sizeof *figures; i++) {
-        char field[32];
-        snprintf (field, sizeof field, "%s_%s", op, figures[i]);
-        const json_t *value = json_object_get (target->stats, field);
-        if (!json_is_integer (value))
-            continue;
-        s_sample (out, name, target);
-        fprintf (out, "%s,figure=\"%s\"} %.6f\n", labels, figures[i],
-                 (double) json_integer_value (value) / 1e6);
-    }
-}
+/*  A time in `stats`, and its labels. A table of them ends with {0}. */
+typedef struct {
+    const char *labels;
+    record_field_t field;
+} figure_t;
 
-static void s_latency (FILE *out, const poller_t *poller)
+#define OP_FIGURE(op, figure) {",op=\"" #op "\",figure=\"" #figure "\"", STATS (op##_##figure)}
+#define OP_FIGURES(op)                                                                    \
+    OP_FIGURE (op, mean), OP_FIGURE (op, p50), OP_FIGURE (op, p99), OP_FIGURE (op, p999), \
+        OP_FIGURE (op, max)
+#define DISK_FIGURE(figure) {",figure=\"" #figure "\"", STATS (disk_##figure)}
+
+static void s_figures (const scrape_t *self, const char *name, const char *help,
+                       const figure_t *figures)
 {
     const target_t *target;
-    s_head (out, "latency_seconds", "gauge",
-            "Time of requests over the node's last interval, 0 where there were none.");
-    for (size_t i = 0; (target = s_each (poller, &i));) {
-        s_figures (out, "latency_seconds", target, "get", ",op=\"get\"");
-        s_figures (out, "latency_seconds", target, "put", ",op=\"put\"");
-        s_figures (out, "latency_seconds", target, "settle", ",op=\"settle\"");
-    }
-    s_head (out, "disk_wait_seconds", "gauge",
-            "Time of waits for the disk over the node's last interval, 0 where there were none.");
-    for (size_t i = 0; (target = s_each (poller, &i));)
-        s_figures (out, "disk_wait_seconds", target, "disk", "");
+    s_head (self->out, name, "gauge", help);
+    for (size_t i = 0; (target = s_each (self, &i));)
+        for (const figure_t *figure = figures; figure->labels; figure++) {
+            if (!record_field_is_given (figure->field, poller_stats (target)))
+                continue;
+            s_sample (self->out, name, target);
+            fprintf (self->out, "%s} %.6f\n", figure->labels,
+                     (double) record_field_number (figure->field, poller_stats (target)) / 1e6);
+        }
+}
+
+static void s_latency (const scrape_t *self)
+{
+    static const figure_t ops[] = {
+        OP_FIGURES (get), OP_FIGURES (put), OP_FIGURE (settle, p50), OP_FIGURE (settle, p99), {0}};
+    static const figure_t waits[] = {DISK_FIGURE (p50), DISK_FIGURE (p99), DISK_FIGURE (p999), {0}};
+    s_figures (self, "latency_seconds",
+               "Time of requests over the node's last interval, 0 where there were none.", ops);
+    s_figures (self, "disk_wait_seconds",
+               "Time of waits for the disk over the node's last interval, 0 where there were none.",
+               waits);
 }
 
 /*  Writes one op's latency histogram. Counts are cumulative, so rare scrapes miss no slow
  *  request. */
-static void s_spread (FILE *out, const target_t *target, const json_t *spread)
+static void s_spread (FILE *out, const target_t *target, const latency_histogram_t *spread)
 {
-    size_t i;
-    json_t *bucket;
-    const char *op = json_string_value (json_object_get (spread, "op"));
-    const json_t *buckets = json_object_get (spread, "buckets");
-    json_int_t count = 0;
-    if (!op)
-        return;
-    json_array_foreach (buckets, i, bucket)
-    {
-        const json_t *max = json_object_get (bucket, "most");
-        count = json_integer_value (json_object_get (bucket, "count"));
+    uint64_t count = 0;
+    for (size_t i = 0; i < spread->buckets.count; i++) {
+        const bucket_t *bucket = &spread->buckets.items[i];
+        count = bucket->count;
         s_sample (out, "request_duration_seconds_bucket", target);
-        fputs (",op=", out);
-        s_quote (out, op);
-        if (max)
-            fprintf (out, ",le=\"%g\"} %" JSON_INTEGER_FORMAT "\n",
-                     (double) json_integer_value (max) / 1e6, count);
+        s_label (out, ',', "op", spread->op);
+        if (HAS (bucket, bucket, most))
+            fprintf (out, ",le=\"%g\"} %" PRIu64 "\n", (double) bucket->most / 1e6, count);
         else
-            fprintf (out, ",le=\"+Inf\"} %" JSON_INTEGER_FORMAT "\n", count);
+            fprintf (out, ",le=\"+Inf\"} %" PRIu64 "\n", count);
     }
     s_sample (out, "request_duration_seconds_sum", target);
-    fputs (",op=", out);
-    s_quote (out, op);
-    fprintf (out, "} %.6f\n", (double) json_integer_value (json_object_get (spread, "sum")) / 1e6);
+    s_label (out, ',', "op", spread->op);
+    fprintf (out, "} %.6f\n", (double) spread->sum / 1e6);
     s_sample (out, "request_duration_seconds_count", target);
-    fputs (",op=", out);
-    s_quote (out, op);
-    fprintf (out, "} %" JSON_INTEGER_FORMAT "\n", count);
+    s_label (out, ',', "op", spread->op);
+    fprintf (out, "} %" PRIu64 "\n", count);
 }
 
-static void s_spreads (FILE *out, const poller_t *poller)
+static void s_spreads (const scrape_t *self)
 {
     const target_t *target;
-    s_head (out, "request_duration_seconds", "histogram",
+    s_head (self->out, "request_duration_seconds", "histogram",
             "Time of requests since the node's process started.");
-    for (size_t i = 0; (target = s_each (poller, &i));) {
-        size_t op;
-        json_t *spread;
-        json_array_foreach (json_object_get (target->stats, "spreads"), op, spread)
-        {
-            s_spread (out, target, spread);
-        }
-    }
+    for (size_t i = 0; (target = s_each (self, &i));)
+        for (size_t op = 0; op < poller_stats (target)->spreads.count; op++)
+            s_spread (self->out, target, &poller_stats (target)->spreads.items[op]);
 }
 
 char *report_metrics (const poller_t *poller)
@@ -506,23 +496,26 @@ char *report_metrics (const poller_t *poller)
     FILE *out = open_memstream (&text, &size);
     if (!out)
         return memory_string ("");
-    json_t *observations = report_observations (poller);
-    s_up (out, poller, observations);
-    s_refuses (out, poller);
-    s_info (out, poller);
+    const target_t *source = poller_view_source (poller);
+    scrape_t self = {out, poller, source ? poller_status (source) : NULL, report_observe (poller),
+                     poller_replies (poller, ASK_STATUS)};
+    s_up (&self);
+    s_refuses (&self);
+    s_info (&self);
     for (size_t i = 0; i < sizeof s_metrics / sizeof *s_metrics; i++)
-        s_metric (out, poller, &s_metrics[i]);
-    s_clocks (out, poller, observations);
-    json_decref (observations);
-    s_overloads (out, poller);
-    s_regions (out, poller);
-    s_backups (out, poller);
-    s_damage (out, poller);
-    s_gateways (out, poller);
-    s_cpu (out, poller);
-    s_errors (out, poller);
-    s_latency (out, poller);
-    s_spreads (out, poller);
+        s_metric (&self, &s_metrics[i]);
+    s_clocks (&self);
+    s_overloads (&self);
+    s_regions (&self);
+    s_backups (&self);
+    s_damage (&self);
+    s_gateways (&self);
+    s_cpu (&self);
+    s_errors (&self);
+    s_latency (&self);
+    s_spreads (&self);
+    report_clear_observed (&self.nodes);
+    replies_clear (&self.replies);
     fclose (out);
     return text;
 }

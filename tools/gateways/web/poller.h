@@ -6,41 +6,33 @@
 #ifndef CARTWHEEL_POLLER_H
 #define CARTWHEEL_POLLER_H
 
-#include <jansson.h>
 #include <poll.h>
 
 #include "time_series.h"
 #include "rebalance.h"
-#include "tools/cli/contact.h"
+#include "tools/cli/callee.h"
 #include "tools/commands/status/health.h"
-#include "tools/cli/options.h"
+#include "tools/cli/replies.h"
 
 typedef enum { ASK_STATUS, ASK_STATS, ASK_PING, ASK_RING, ASK_PLAN, ASK_NOTHING } ask_t;
 
 /*  A node, or an endpoint at which there should be one. */
 typedef struct {
-    contact_t contact;
-    contact_t detour;   /* asks a remote member through another node while `contact` is silent */
-    uint64_t detour_ms; /* when `detour` asks next */
-    bool detour_stats;  /* `detour` has asked for `stats`, not `status`. */
-    bool indirect;      /* The last status came through `detour`. */
-    char *name;         /* NULL: unknown */
-    char *stream;       /* where its monitor stream should be; NULL: it has not answered yet */
-    bool given;         /* named on the command line, so it is polled even if it is no member */
-    bool listed;        /* a responding node lists it as a member */
-    bool left;          /* By its last status, it has left the cluster. */
-    ask_t ask;          /* the pending or the next request */
+    callee_t callee; /* Its name is empty while unknown. A given one is polled even if no member. */
+    bool indirect;   /* The last status came by a detour. */
+    bool listed;     /* a responding node lists it as a member */
+    bool left;       /* By its last status, it has left the cluster. */
+    ask_t ask;       /* the pending or the next request */
     uint64_t due_ms;
     uint64_t answered_ms; /* 0: never */
     uint64_t heard_ms;    /* time of its last monitor event; 0: never */
     char *refusal;        /* why it has turned the last request away; NULL: it has not */
-    char *stranger;       /* where its address leads, if to another cluster; else NULL */
-    health_t health;
-    char *sentence; /* of health.h */
-    char *summary;
-    json_t *status; /* its last replies; NULL: none */
-    json_t *stats;
-    json_t *pong;
+    health_parts_t health;
+    char *summary;        /* of health.h */
+    answer_t last_status; /* its last replies; each may be empty */
+    answer_t last_stats;
+    answer_t pong;
+    double *transfer_rates;   /* for each transfer in `last_status`, as in moving_slot_t */
     uint64_t pong_connection; /* the connection of `pong`; a new process has a new one */
     double reads;             /* per second; negative: unknown */
     double writes;
@@ -49,6 +41,21 @@ typedef struct {
     double hit_percent; /* of the cache; negative also if no page was needed */
 } target_t;
 
+static inline const status_reply_t *poller_status (const target_t *target)
+{
+    return &target->last_status.status;
+}
+
+static inline const stats_reply_t *poller_stats (const target_t *target)
+{
+    return &target->last_stats.stats;
+}
+
+static inline bytes_t poller_name (const target_t *target)
+{
+    return bytes_text (target->callee.name);
+}
+
 typedef struct {
     const options_t *options;
     cw_client_t *client;                   /* makes no calls, but checks which cluster is meant */
@@ -56,11 +63,11 @@ typedef struct {
     bool doubts; /* A given node has named a cluster that is not this one. */
     target_t **targets;
     size_t count;
-    json_t *ring;                 /* the reply to `ring` of one target; NULL: none yet */
-    uint64_t swept_ms;            /* when departed nodes were last dropped */
-    uint64_t moves;               /* slots that have yet to move, by the reply to an empty `plan` */
-    json_int_t plan_ring_version; /* of the reply that gave `moves` */
-    uint64_t plan_due_ms;         /* no plan is asked for earlier */
+    answer_t ring;              /* of one target; empty: none yet */
+    uint64_t swept_ms;          /* when departed nodes were last dropped */
+    uint64_t moves;             /* slots that have yet to move, by the reply to an empty `plan` */
+    uint64_t plan_ring_version; /* of the reply that gave `moves` */
+    uint64_t plan_due_ms;       /* no plan is asked for earlier */
     rebalance_t progress;
     history_table_t histories;
     bool refusal_logged;         /* The log has said that a node refuses the dashboard. */
@@ -74,10 +81,7 @@ int poller_begin (poller_t *self, const options_t *options);
 void poller_end (poller_t *self);
 
 /*  If no node answers, starts polling the members in this reply to `status`, which may be empty. */
-void poller_meet (poller_t *self, bytes_t reply);
-
-/*  Returns the entry of the named member in a reply to `status`, or NULL. */
-json_t *poller_member (const json_t *view, const char *name);
+void poller_meet (poller_t *self, const status_reply_t *status);
 
 /*  Writes a poll item for each node, and returns their number: LIMIT_WEB_NODES_COUNT at most. */
 size_t poller_poll (const poller_t *self, struct pollfd *items);
@@ -100,10 +104,14 @@ const char *poller_refusal (const poller_t *self, const target_t *target);
 /*  Returns a node that refuses the dashboard's credentials, or NULL. */
 const target_t *poller_refuser (const poller_t *self);
 
-/*  The slots that move or are rebuilt, each once: a new array. */
-json_t *poller_transfers (const poller_t *self);
+/*  Returns the last replies to `status` or `stats` of the nodes that answer. They are borrowed
+ *  until the next poller_work, and the caller clears the list. */
+replies_t poller_replies (const poller_t *self, ask_t ask);
+/*  Returns the slots that move or are rebuilt, each once. They are borrowed likewise, and the
+ *  caller frees `items`. */
+moving_slots_t poller_transfers (const poller_t *self);
 
 /*  Records that the named node's monitor stream is alive. */
-void poller_note_event (poller_t *self, const char *name);
+void poller_note_event (poller_t *self, bytes_t name);
 
 #endif

@@ -26,14 +26,14 @@ static char *s_list_members (const poller_t *poller, cw_certificate_t *keys, siz
     *count = 0;
     for (size_t i = 0; i < poller->count; i++) {
         const target_t *target = poller->targets[i];
-        if (!poller_answers (target) || target->indirect ||
-            !json_integer_value (json_object_get (target->status, "version")))
+        if (!poller_answers (target) || target->indirect || poller_status (target)->version == 0)
             continue;
-        char *longer = print_format ("%s%s%s", list, *list ? " " : "", target->contact.endpoint);
+        char *longer =
+            print_format ("%s%s%s", list, *list ? " " : "", target->callee.contact.endpoint);
         free (list);
         list = longer;
         keys[(*count)++] =
-            poller->options->spare > 0 ? *poller->options->server_keys : target->contact.key;
+            poller->options->spare > 0 ? *poller->options->server_keys : target->callee.contact.key;
     }
     return list;
 }
@@ -129,23 +129,18 @@ static void s_hot_keys (exchange_t *exchange)
     const poller_t *poller = ((const proxy_t *) exchange->gateway)->poller;
     if (!s_may_read (exchange))
         return;
-    json_t *replies = json_object ();
-    bool listed = false; /* A node omits the list if the token may not see all keys. */
-    for (size_t i = 0; i < poller->count; i++) {
-        const target_t *target = poller->targets[i];
-        if (poller_answers (target) && json_object_set (replies, target->name, target->stats) == 0)
-            listed |= json_object_get (target->stats, "top_keys") != NULL;
-    }
-    json_int_t nodes = (json_int_t) json_object_size (replies);
-    if (listed || nodes == 0) {
-        json_t *ranking = key_ranking_merge (replies, KEY_RANKING_COUNT);
-        json_object_set_new (ranking, "nodes", json_integer (nodes));
-        exchange_answer_json (exchange, MHD_HTTP_OK, ranking);
+    replies_t replies = poller_replies (poller, ASK_STATS);
+    key_ranking_t ranking = key_ranking_merge (&replies, KEY_RANKING_COUNT);
+    if (ranking.nodes > 0 || replies.count == 0) {
+        json_t *json = key_ranking_json (&ranking);
+        json_object_set_new (json, "nodes", json_integer ((json_int_t) replies.count));
+        exchange_answer_json (exchange, MHD_HTTP_OK, json);
     } else
         exchange_refuse (exchange, MHD_HTTP_FORBIDDEN, "forbidden",
                          "the token of cartwheel web may not see the busiest and the largest keys: "
                          "start it with an operator's token");
-    json_decref (replies);
+    key_ranking_clear (&ranking);
+    replies_clear (&replies);
 }
 
 /*  GET /api/users: the cluster's users, as in `cartwheel user list --json`. The dashboard needs an

@@ -4,34 +4,25 @@
 #include <math.h>
 
 /*  The parts of slots that the transfers have copied, added up. */
-static double s_copied (const json_t *transfers)
+static double s_copied (moving_slots_t transfers)
 {
-    size_t i;
-    json_t *transfer;
     double slots = 0;
-    json_array_foreach (transfers, i, transfer)
-    {
-        double total = json_number_value (json_object_get (transfer, "total"));
-        if (total > 0)
-            slots += fmin (1, json_number_value (json_object_get (transfer, "done")) / total);
+    for (size_t i = 0; i < transfers.count; i++) {
+        const transfer_t *transfer = transfers.items[i].transfer;
+        if (transfer->total > 0)
+            slots += fmin (1, (double) transfer->done / (double) transfer->total);
     }
     return slots;
 }
 
-void rebalance_note (rebalance_t *self, uint64_t now_ms, uint64_t moves, const json_t *status,
-                     const json_t *transfers)
+void rebalance_note (rebalance_t *self, uint64_t now_ms, uint64_t moves,
+                     const status_reply_t *status, moving_slots_t transfers)
 {
-    size_t i;
-    json_t *member;
-    const json_t *members = json_object_get (status, "members");
-    uint64_t steps = (uint64_t) json_integer_value (json_object_get (status, "steps"));
-    uint64_t left = steps > moves ? steps : moves;
-    json_array_foreach (members, i, member)
-    {
-        left += (uint64_t) json_integer_value (json_object_get (member, "rebuilding"));
-    }
-    if (left < json_array_size (transfers)) /* They come from other replies than `status`. */
-        left = json_array_size (transfers);
+    uint64_t left = status->steps > moves ? status->steps : moves;
+    for (size_t i = 0; i < status->members.count; i++)
+        left += status->members.items[i].rebuilding;
+    if (left < transfers.count) /* They come from other replies than `status`. */
+        left = transfers.count;
     if (!left) {
         *self = (rebalance_t){0};
         return;

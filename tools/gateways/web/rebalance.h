@@ -7,9 +7,20 @@
 #define CARTWHEEL_REBALANCE_H
 
 #include <jansson.h>
-#include <stdint.h>
+
+#include "messages/codec.h"
 
 #define REBALANCE_SAMPLES_COUNT 60u
+
+typedef struct {
+    const transfer_t *transfer;
+    double rate; /* keys a second; negative: unknown */
+} moving_slot_t;
+
+typedef struct {
+    moving_slot_t *items;
+    size_t count;
+} moving_slots_t;
 
 typedef struct {
     uint64_t time_ms;
@@ -27,8 +38,8 @@ typedef struct {
 
 /*  Adds a sample, about once a second. `moves` comes from an empty `plan`, `status` from one node,
  *  and `transfers` from all. */
-void rebalance_note (rebalance_t *self, uint64_t now_ms, uint64_t moves, const json_t *status,
-                     const json_t *transfers);
+void rebalance_note (rebalance_t *self, uint64_t now_ms, uint64_t moves,
+                     const status_reply_t *status, moving_slots_t transfers);
 
 /*  Returns `total` and `left` (slots), `seconds` so far, and `seconds_left`, which is null without
  *  an estimate. Returns null if the ring is at rest. */

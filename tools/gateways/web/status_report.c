@@ -9,10 +9,29 @@
 #include "messages/memory.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
+#include "tools/cli/node_view.h"
+#include "messages/record_field.h"
 #include "tools/cli/region_report.h"
 #include "tools/commands/status/follower_note.h"
 #include "tools/commands/status/gateway_note.h"
 #include "tools/commands/status/restart_note.h"
+
+#define MEMBER(field) RECORD_FIELD (member_status, field)
+#define STATUS(field) RECORD_FIELD (status_reply, field)
+
+/*  The fields that a node has from its row in the view, and from its own `status`. */
+static const record_field_t s_of_member[] = {
+    MEMBER (state),    MEMBER (region),     MEMBER (zone),     MEMBER (weight),
+    MEMBER (slots),    MEMBER (rebuilding), MEMBER (overload), MEMBER (machine),
+    MEMBER (shard_of), MEMBER (link_bound), MEMBER (probes),   MEMBER (late_probes),
+    MEMBER (late_ms)};
+static const record_field_t s_of_status[] = {
+    STATUS (ready),        STATUS (uptime),        STATUS (version),      STATUS (hints),
+    STATUS (keys),         STATUS (unreadable),    STATUS (unwritable),   STATUS (spare_reads),
+    STATUS (spare_writes), STATUS (paused),        STATUS (expiry_waits), STATUS (n),
+    STATUS (steps),        STATUS (purge_overdue), STATUS (undecidable),  STATUS (spare_votes),
+    STATUS (scrubbed),     STATUS (security),      STATUS (secret),       STATUS (tokens),
+    STATUS (cpu_ms),       STATUS (cpu_percent)};
 
 static const char *s_health_name (health_t health)
 {
@@ -29,95 +48,95 @@ static const char *s_health_name (health_t health)
     return "not_ready";
 }
 
-/*  Adds what the node `witness` says about a member to what the others have said. */
-static void s_observe (json_t *seen, const char *witness, const json_t *member)
+/* ---- what the nodes say about each other ---- */
+
+/*  Nodes whose names are not known yet come last. */
+static int s_compare_names (bytes_t one, bytes_t other)
 {
-    json_t *offset = json_object_get (member, "clock_offset");
-    const json_t *max = json_object_get (seen, "clock_offset");
-    if (json_is_false (json_object_get (member, "reachable")))
-        json_array_append_new (json_object_get (seen, "missed_by"), json_string (witness));
-    if (json_is_integer (offset) &&
-        (!max || llabs (json_integer_value (offset)) > llabs (json_integer_value (max))))
-        json_object_set (seen, "clock_offset", offset);
-    if (!json_object_get (seen, "fault"))
-        json_object_set (seen, "fault", json_object_get (member, "fault"));
+    return one.size > 0 && other.size > 0 ? bytes_compare (one, other)
+                                          : (one.size == 0) - (other.size == 0);
 }
 
-json_t *report_observations (const poller_t *poller)
+static int s_by_name (const void *left, const void *right)
 {
-    json_t *all = json_object ();
-    for (size_t i = 0; i < poller->count; i++) {
-        const target_t *witness = poller->targets[i];
-        if (!poller_answers (witness) || !poller_shows (poller, witness))
+    const target_t *one = ((const observed_node_t *) left)->target;
+    const target_t *other = ((const observed_node_t *) right)->target;
+    int order = s_compare_names (poller_name (one), poller_name (other));
+    return order ? order : strcmp (one->callee.contact.endpoint, other->callee.contact.endpoint);
+}
+
+static int s_has_name (const void *name, const void *node)
+{
+    return s_compare_names (*(const bytes_t *) name,
+                            poller_name (((const observed_node_t *) node)->target));
+}
+
+static void s_observe (observed_node_t *node, bytes_t witness, const member_status_t *member)
+{
+    label_list_t *missed = &node->missed_by;
+    if (!member->reachable) {
+        missed->items = memory_grow (missed->items, missed->count, sizeof *missed->items);
+        missed->items[missed->count++].name = witness;
+    }
+    if (HAS (member_status, member, clock_offset) &&
+        llabs (member->clock_offset) >= llabs (node->clock_offset)) {
+        node->has_clock_offset = true;
+        node->clock_offset = member->clock_offset;
+    }
+    if (node->fault.size == 0)
+        node->fault = member->fault;
+}
+
+/*  Adds what one node says about the members. Of two with one name, the first counts. */
+static void s_hear (observed_nodes_t nodes, const target_t *witness)
+{
+    const member_status_list_t *members = &poller_status (witness)->members;
+    bool *done = memory_new (nodes.count, sizeof *done);
+    for (size_t i = 0; i < members->count; i++) {
+        observed_node_t *node =
+            bsearch (&members->items[i].name, nodes.items, nodes.count, sizeof *node, s_has_name);
+        if (!node || done[node - nodes.items])
             continue;
-        const json_t *members = json_object_get (witness->status, "members");
-        json_t *done = json_object (); /* Of two members with one name, the first counts. */
-        for (size_t k = 0; k < json_array_size (members); k++) {
-            const json_t *member = json_array_get (members, k);
-            const char *name = json_string_value (json_object_get (member, "name"));
-            if (!name || json_object_get (done, name))
-                continue;
-            json_object_set_new (done, name, json_true ());
-            if (!json_object_get (all, name))
-                json_object_set_new (all, name, json_pack ("{s:[]}", "missed_by"));
-            s_observe (json_object_get (all, name), witness->name, member);
-        }
-        json_decref (done);
+        done[node - nodes.items] = true;
+        s_observe (node, poller_name (witness), &members->items[i]);
     }
-    return all;
+    free (done);
 }
 
-const char *report_region (const poller_t *poller, const char *name)
+observed_nodes_t report_observe (const poller_t *poller)
 {
-    for (size_t i = 0; i < poller->count; i++) {
-        const json_t *member = poller_member (poller->targets[i]->status, name);
-        if (member)
-            return json_string_value (json_object_get (member, "region"));
-    }
-    return NULL;
-}
-
-/*  Returns a new map from names to the `status` of each node that responds. */
-static json_t *s_replies (const poller_t *poller)
-{
-    json_t *replies = json_object ();
+    observed_nodes_t nodes = {.items = memory_new (poller->count, sizeof *nodes.items)};
     for (size_t i = 0; i < poller->count; i++)
-        if (poller_answers (poller->targets[i]))
-            json_object_set (replies, poller->targets[i]->name, poller->targets[i]->status);
-    return replies;
+        if (poller_shows (poller, poller->targets[i]))
+            nodes.items[nodes.count++].target = poller->targets[i];
+    qsort (nodes.items, nodes.count, sizeof *nodes.items, s_by_name);
+    for (size_t i = 0; i < nodes.count; i++)
+        if (poller_answers (nodes.items[i].target))
+            s_hear (nodes, nodes.items[i].target);
+    return nodes;
 }
 
-json_t *report_followers (const poller_t *poller)
+void report_clear_observed (observed_nodes_t *nodes)
 {
-    json_t *replies = s_replies (poller), *followers = follower_note_merge (NULL, replies);
-    json_decref (replies);
-    return followers;
+    for (size_t i = 0; i < nodes->count; i++)
+        free (nodes->items[i].missed_by.items);
+    free (nodes->items);
+    *nodes = (observed_nodes_t){0};
 }
 
-json_t *report_services (const poller_t *poller, bool gateways)
-{
-    json_t *replies = s_replies (poller);
-    json_t *rows = (gateways ? gateway_note_merge : gateway_note_merge_services) (NULL, replies);
-    json_decref (replies);
-    return rows;
-}
+/* ---- JSON ---- */
 
-json_t *report_regions (const poller_t *poller)
+/*  Adds those of the fields that the record has to a JSON object. All are of one MAP record. */
+static void s_copy (json_t *to, const void *record, const record_field_t *fields, size_t count)
 {
-    const target_t *source = poller_view_source (poller);
-    if (!source || !json_object_get (source->status, "regions"))
-        return NULL;
-    json_t *replies = s_replies (poller);
-    json_t *regions = region_report_merge (source->status, replies);
-    json_decref (replies);
-    return regions;
-}
-
-static void s_copy (json_t *to, const json_t *from, const char *const *names)
-{
-    for (; *names; names++)
-        if (json_object_get (from, *names))
-            json_object_set (to, *names, json_object_get (from, *names));
+    const schema_t *schema = fields->schema;
+    void *part = memcpy (memory_new (1, schema->size), record, schema->size);
+    memset (part, 0, CODEC_WORDS (schema->count) * sizeof (uint64_t));
+    for (size_t i = 0; i < count; i++)
+        if (record_field_is_given (fields[i], record))
+            codec_mark (part, fields[i].index);
+    json_object_update_new (to, print_json_record (schema, part));
+    free (part);
 }
 
 static json_t *s_rate (double rate)
@@ -125,147 +144,152 @@ static json_t *s_rate (double rate)
     return rate < 0 ? json_null () : json_real (rate);
 }
 
-/*  Describes one node. Its own figures are included only while it responds, so none are stale. */
-static json_t *s_node (const poller_t *poller, const target_t *target, const json_t *view,
-                       const json_t *seen)
+/*  Returns a reply without its head, or null if there is none. */
+static json_t *s_reply (const answer_t *answer)
 {
-    static const char *const of_member[] = {
-        "state",   "region",   "zone",       "weight", "slots",       "rebuilding", "overload",
-        "machine", "shard_of", "link_bound", "probes", "late_probes", "late_ms",    NULL};
-    static const char *const of_status[] = {
-        "ready",        "uptime",      "version",     "hints",         "keys",
-        "unreadable",   "unwritable",  "spare_reads", "spare_writes",  "paused",
-        "expiry_waits", "n",           "steps",       "purge_overdue", "undecidable",
-        "spare_votes",  "scrubbed",    "security",    "secret",        "tokens",
-        "cpu_ms",       "cpu_percent", NULL};
-    bool answers = poller_answers (target);
-    uint64_t now_ms = clock_now_ms ();
-    json_t *node = json_object ();
-    json_object_set_new (node, "name", json_string (target->name ? target->name : ""));
-    json_object_set_new (node, "client", json_string (target->contact.endpoint));
-    json_object_set_new (node, "answers", json_boolean (answers));
-    json_object_set_new (node, "silent",
-                         target->answered_ms
-                             ? json_integer ((json_int_t) (now_ms - target->answered_ms) / 1000)
-                             : json_null ());
-    json_object_set_new (node, "missed_by", json_array ());
-    s_copy (node, seen, (const char *const[]){"missed_by", "fault", NULL});
-    s_copy (node, poller_member (view, target->name), of_member);
-    const char *refusal = poller_refusal (poller, target);
-    if (refusal)
-        json_object_set_new (node, "refusal", json_string (refusal));
-    if (target->stranger)
-        json_object_set_new (node, "stranger", json_string (target->stranger));
-    json_t *offset = json_object_get (seen, "clock_offset");
-    if (offset && llabs (json_integer_value (offset)) > LIMIT_CLOCK_MS)
-        json_object_set (node, "clock_offset", offset);
-    if (!answers)
-        return node;
-    s_copy (node, target->status, of_status);
-    json_object_set (node, "release", json_object_get (target->pong, "version"));
-    json_object_set_new (node, "stream",
-                         json_boolean (target->heard_ms && now_ms < target->heard_ms + 10000));
+    json_t *reply = answer->frame.size > 0 ? print_json (answer->frame) : json_null ();
+    json_object_del (reply, "id");
+    json_object_del (reply, "status");
+    return reply;
+}
+
+static void s_add_figures (json_t *node, const target_t *target)
+{
+    s_copy (node, poller_status (target), s_of_status, sizeof s_of_status / sizeof *s_of_status);
+    if (HAS (ping_reply, &target->pong.ping, version))
+        json_object_set_new (node, "release", print_json_text (target->pong.ping.version));
+    json_object_set_new (
+        node, "stream",
+        json_boolean (target->heard_ms && clock_now_ms () < target->heard_ms + 10000));
     json_object_set_new (node, "reads", s_rate (target->reads));
     json_object_set_new (node, "writes", s_rate (target->writes));
     json_object_set_new (node, "errors", s_rate (target->errors));
     json_object_set_new (node, "waits", s_rate (target->disk_waits));
     json_object_set_new (node, "hit_percent", s_rate (target->hit_percent));
-    json_t *stats = json_copy (target->stats);
+    json_t *stats = s_reply (&target->last_stats);
     json_object_del (stats, "top_keys"); /* This report needs no token, so it names no keys. */
-    json_object_del (stats, "failed");
-    json_object_del (stats, "id");
-    json_object_del (stats, "status");
-    json_object_set_new (node, "stats", stats ? stats : json_null ());
+    json_object_set_new (node, "stats", stats);
+}
+
+/*  Describes one node. Its own figures are included only while it responds, so none are stale. */
+static json_t *s_node (const poller_t *poller, const observed_node_t *seen,
+                       const status_reply_t *view)
+{
+    const target_t *target = seen->target;
+    json_t *missed_by = json_array ();
+    for (size_t i = 0; i < seen->missed_by.count; i++)
+        json_array_append_new (missed_by, print_json_text (seen->missed_by.items[i].name));
+    json_t *silent =
+        target->answered_ms
+            ? json_integer ((json_int_t) (clock_now_ms () - target->answered_ms) / 1000)
+            : json_null ();
+    json_t *node = json_pack ("{s:o,s:s,s:b,s:o,s:o,s:s*,s:s*}", "name",
+                              print_json_text (poller_name (target)), "client",
+                              target->callee.contact.endpoint, "answers", poller_answers (target),
+                              "silent", silent, "missed_by", missed_by, "refusal",
+                              poller_refusal (poller, target), "stranger", target->callee.stranger);
+    if (seen->fault.size > 0)
+        json_object_set_new (node, "fault", print_json_text (seen->fault));
+    const member_status_t *member = view ? node_view_find (view, poller_name (target)) : NULL;
+    if (member)
+        s_copy (node, member, s_of_member, sizeof s_of_member / sizeof *s_of_member);
+    if (llabs (seen->clock_offset) > LIMIT_CLOCK_MS)
+        json_object_set_new (node, "clock_offset", json_integer (seen->clock_offset));
+    if (poller_answers (target))
+        s_add_figures (node, target);
     return node;
 }
 
-static int s_by_name (const void *left, const void *right)
+static json_t *s_nodes (const poller_t *poller, const status_reply_t *view)
 {
-    const target_t *a = *(target_t *const *) left;
-    const target_t *b = *(target_t *const *) right;
-    int order = strcmp (a->name ? a->name : "~", b->name ? b->name : "~");
-    return order ? order : strcmp (a->contact.endpoint, b->contact.endpoint);
+    json_t *nodes = json_array ();
+    observed_nodes_t seen = report_observe (poller);
+    for (size_t i = 0; i < seen.count; i++)
+        json_array_append_new (nodes, s_node (poller, &seen.items[i], view));
+    report_clear_observed (&seen);
+    return nodes;
 }
 
-/*  The nodes to show, sorted by name. The caller frees the list. */
-static target_t **s_shown (const poller_t *poller, size_t *count)
+static json_t *s_transfers (const poller_t *poller)
 {
-    target_t **shown = memory_new (poller->count, sizeof *shown);
-    *count = 0;
-    for (size_t i = 0; i < poller->count; i++)
-        if (poller_shows (poller, poller->targets[i]))
-            shown[(*count)++] = poller->targets[i];
-    qsort (shown, *count, sizeof *shown, s_by_name);
-    return shown;
+    json_t *transfers = json_array ();
+    moving_slots_t slots = poller_transfers (poller);
+    for (size_t i = 0; i < slots.count; i++) {
+        json_t *transfer = print_json_record (&transfer_schema, slots.items[i].transfer);
+        if (slots.items[i].rate >= 0)
+            json_object_set_new (transfer, "rate", json_real (slots.items[i].rate));
+        json_array_append_new (transfers, transfer);
+    }
+    free (slots.items);
+    return transfers;
 }
 
-/*  The sentence for a cluster in which no node responds. */
-static json_t *s_silence (const poller_t *poller)
+/*  Says why no node responds. The caller frees the text. */
+static char *s_explain_silence (const poller_t *poller)
 {
     char why[LIMIT_SENTENCE_BYTES] = "";
     directory_explain (poller->options->directory, why);
-    json_t *sentence = *why ? json_sprintf ("unreachable: %s", why) : NULL;
-    if (sentence)
-        return sentence;
-    const char *cluster = json_string_value (json_object_get (poller->ring, "cluster"));
-    return cluster ? json_sprintf ("unreachable: no node of cluster %s answers", cluster)
-                   : json_sprintf ("unreachable: no node answers at %s; check that one runs with "
-                                   "that listen/client",
-                                   poller->targets[0]->contact.endpoint);
+    if (*why)
+        return memory_string (why);
+    if (poller->ring.frame.size > 0)
+        return print_format ("no node of cluster %.*s answers",
+                             PRINT_RUN (poller->ring.ring.cluster));
+    return print_format ("no node answers at %s; check that one runs with that listen/client",
+                         poller->targets[0]->callee.contact.endpoint);
 }
 
-/*  Adds `state`, `health` and `summary`, as the node in the worst state reports them. */
-static void s_add_health (const poller_t *poller, json_t *json)
+static json_t *s_part (bytes_t text)
 {
+    return json_sprintf ("%.*s", PRINT_RUN (text));
+}
+
+/*  Returns the fields about the health, as the node in the worst state reports it. */
+static json_t *s_health (const poller_t *poller)
+{
+    static const char *const format = "{s:o,s:s,s:s,s:o,s:o}";
     const target_t *worst = poller_worst (poller);
-    const target_t *refuser = worst ? NULL : poller_refuser (poller);
-    if (refuser) {
-        json_object_set_new (json, "health", json_sprintf ("refused: %s", refuser->refusal));
-        json_object_set_new (json, "summary",
-                             json_string ("The nodes refuse the credentials of this page."));
-        json_object_set_new (json, "state", json_string ("refused"));
-        return;
-    }
-    json_t *health = worst ? json_string (worst->sentence) : s_silence (poller);
-    const char *state = worst ? s_health_name (worst->health) : "unreachable";
-    json_object_set_new (json, "health", health);
-    json_object_set_new (json, "summary",
-                         json_string (worst ? worst->summary : "No node answers."));
-    json_object_set_new (json, "state", json_string (state));
+    if (worst)
+        return json_pack (format, "health", json_string (worst->health.line), "summary",
+                          worst->summary, "state", s_health_name (worst->health.health), "cause",
+                          s_part (worst->health.cause), "notes", s_part (worst->health.notes));
+    const target_t *refuser = poller_refuser (poller);
+    const char *state = refuser ? "refused" : "unreachable";
+    char *why = refuser ? memory_string (refuser->refusal) : s_explain_silence (poller);
+    char *cause = print_text (bytes_text (why), false);
+    json_t *health =
+        json_pack (format, "health", json_sprintf ("%s: %s", state, cause), "summary",
+                   refuser ? "The nodes refuse the credentials of this page." : "No node answers.",
+                   "state", state, "cause", json_string (cause), "notes", json_string (""));
+    free (cause);
+    free (why);
+    return health;
 }
 
 json_t *report_status (const poller_t *poller)
 {
     const target_t *source = poller_view_source (poller);
-    const json_t *view = source ? source->status : NULL;
+    const status_reply_t *view = source ? poller_status (source) : NULL;
+    const ring_reply_t *ring = poller->ring.frame.size > 0 ? &poller->ring.ring : NULL;
     json_t *json = json_object ();
     json_object_set_new (json, "time", json_integer ((json_int_t) timestamp_now_ms ()));
-    s_add_health (poller, json);
-    json_object_set_new (json, "view", source ? json_string (source->name) : json_null ());
-    json_t *version = json_object_get (poller->ring, "version");
-    json_t *cluster = json_object_get (poller->ring, "cluster");
-    json_object_set (json, "version", version ? version : json_null ()); /* of /api/ring */
-    json_object_set (json, "cluster", cluster ? cluster : json_null ());
-    json_t *nodes = json_array (), *observations = report_observations (poller);
-    size_t count;
-    target_t **shown = s_shown (poller, &count);
-    for (size_t i = 0; i < count; i++)
-        json_array_append_new (
-            nodes, s_node (poller, shown[i], view, json_object_get (observations, shown[i]->name)));
-    json_decref (observations);
-    free (shown);
-    json_object_set_new (json, "nodes", nodes);
-    json_t *regions = report_regions (poller);
-    if (regions)
-        json_object_set_new (json, "regions", regions);
-    json_t *followers = report_followers (poller);
-    if (followers)
-        json_object_set_new (json, "followers", followers);
-    json_t *replies = s_replies (poller);
-    gateway_note_add (json, replies);
-    restart_note_add (json, view, replies);
-    json_decref (replies);
-    json_object_set_new (json, "transfers", poller_transfers (poller));
+    json_object_update_new (json, s_health (poller));
+    json_object_set_new (json, "view",
+                         source ? print_json_text (poller_name (source)) : json_null ());
+    json_object_set_new (json, "version", /* of /api/ring */
+                         ring ? json_integer ((json_int_t) ring->version) : json_null ());
+    json_object_set_new (json, "cluster", ring ? print_json_text (ring->cluster) : json_null ());
+    json_object_set_new (json, "nodes", s_nodes (poller, view));
+    replies_t replies = poller_replies (poller, ASK_STATUS);
+    if (view && view->regions.count > 0) {
+        region_rows_t regions = region_report_merge (view, &replies);
+        json_object_set_new (json, "regions", region_report_json (regions));
+        free (regions.items);
+    }
+    follower_note_add (json, &replies);
+    gateway_note_add (json, &replies);
+    warnings_attach (restart_note_collect (view, &replies), json, "restart_warnings");
+    replies_clear (&replies);
+    json_object_set_new (json, "transfers", s_transfers (poller));
     json_object_set_new (json, "progress",
                          source ? rebalance_json (&poller->progress) : json_null ());
     return json;
@@ -273,10 +297,7 @@ json_t *report_status (const poller_t *poller)
 
 json_t *report_ring_reply (const poller_t *poller)
 {
-    json_t *ring = poller->ring ? json_copy (poller->ring) : json_null ();
-    json_object_del (ring, "id");
-    json_object_del (ring, "status");
-    return ring;
+    return s_reply (&poller->ring);
 }
 
 json_t *report_history (const poller_t *poller, history_span_t span)
@@ -285,10 +306,11 @@ json_t *report_history (const poller_t *poller, history_span_t span)
     json_int_t step_ms = history_step_ms (span);
     json_t *latest = json_object ();
     for (size_t i = 0; i < poller->count; i++) {
-        const char *name = poller->targets[i]->name;
-        if (name && poller_answers (poller->targets[i]))
+        char *name = print_text (poller_name (poller->targets[i]), true);
+        if (*name && poller_answers (poller->targets[i]))
             json_object_set_new (latest, name,
                                  history_table_latest (&poller->histories, name, now_ms));
+        free (name);
     }
     return json_pack ("{s:I,s:I,s:o,s:o}", "step", step_ms, "age", (json_int_t) now_ms % step_ms,
                       "nodes", history_table_json (&poller->histories, span, now_ms), "latest",

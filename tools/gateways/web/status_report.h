@@ -5,6 +5,8 @@
 #ifndef CARTWHEEL_STATUS_REPORT_H
 #define CARTWHEEL_STATUS_REPORT_H
 
+#include <jansson.h>
+
 #include "poller.h"
 
 /*  /api/status: the cluster's health, each node's figures, and the transfers. */
@@ -13,23 +15,26 @@ json_t *report_status (const poller_t *poller);
 json_t *report_ring_reply (const poller_t *poller);
 /*  /api/history: rates and latencies of each node over the span, and at present. */
 json_t *report_history (const poller_t *poller, history_span_t span);
-/*  The latest report of each gateway, or of each service (gateway_note.h); may be NULL. */
-json_t *report_services (const poller_t *poller, bool gateways);
 
 /*  /metrics, in Prometheus' text format. The caller frees it. */
 char *report_metrics (const poller_t *poller);
 
-/*  Returns a new map from each member's name to what the responding nodes say about it. `missed_by`
- *  names those that do not reach it. It may have `clock_offset`, the largest that is reported, and
- *  `fault`, which is "disk", "cpu" or "peer port". */
-json_t *report_observations (const poller_t *poller);
+/*  A node to show, and what the responding nodes say about it. */
+typedef struct {
+    const target_t *target;
+    label_list_t missed_by; /* those that do not reach it */
+    bool has_clock_offset;
+    int64_t clock_offset; /* the largest that is reported */
+    bytes_t fault;        /* "disk", "cpu" or "peer port"; empty: none */
+} observed_node_t;
 
-/*  The named node's region, and the result of region_report_merge. NULL in a cluster without
- *  regions. */
-const char *report_region (const poller_t *poller, const char *name);
-json_t *report_regions (const poller_t *poller);
+typedef struct {
+    observed_node_t *items;
+    size_t count;
+} observed_nodes_t;
 
-/*  Returns the result of follower_note_merge for the nodes that answer. */
-json_t *report_followers (const poller_t *poller);
+/*  Returns the nodes to show, sorted by name. They borrow from the poller. */
+observed_nodes_t report_observe (const poller_t *poller);
+void report_clear_observed (observed_nodes_t *nodes);
 
 #endif

@@ -1,5 +1,5 @@
 /*  test_catch_up.c - a node is `healthy` only if each member is ready, and has no hints. */
-#include "tests/tools/cases.h"
+#include "tests/tools/answers.h"
 #include "tools/commands/status/catch_up.h"
 
 static void s_judge (const char *text)
@@ -21,19 +21,16 @@ static void s_judge (const char *text)
     GIVE (status_reply, &status, spare_reads, 1);
     GIVE (status_reply, &status, spare_writes, 1);
     GIVE (status_reply, &status, spare_votes, 1);
-    json_t *replies = cases_load (text);
+    replies_t replies = answers_load_all ("status", text);
     char *line;
-    health_t health = catch_up_judge (&status, replies, &line);
+    health_t health = catch_up_judge (&status, &replies, &line);
     cr_expect_eq (health == HEALTH_FINE, line[0] == 'h');
     cr_expect_eq (health == HEALTH_CATCHING_UP, line[0] == 'c');
     cases_take (line);
     cases_note (" / ");
-    cases_take (catch_up_summary (&status, replies));
-    json_t *view = cases_load ("{'spare_reads':1,'spare_votes':1,'spare_zones':['z']}");
-    catch_up_correct_spares (view, &status, replies);
-    cases_note (" ");
-    cases_take_json (view);
-    json_decref (replies);
+    cases_take (catch_up_summary (&status, &replies));
+    cases_note (catch_up_voids_spares (&status, &replies) ? " no spares" : " spares");
+    replies_clear (&replies);
 }
 
 Test (catch_up, each_member_must_say_that_it_has_no_hints)
@@ -66,11 +63,11 @@ Test (catch_up, a_member_may_know_first_that_it_has_lost_its_data)
     static const case_t cases[] = {
         {"{'b':{'ready':true},'c':{'ready':true}}",
          "healthy: ... / All nodes are up. Reads and writes continue if 1 node fails. "
-         "{'spare_reads':1,'spare_votes':1,'spare_zones':['z']}"},
+         "spares"},
         {"{'b':{'ready':true},'c':{'ready':false}}",
          "catching up: cluster x, 3 of 3 nodes reachable; c is not ready yet / All nodes are up. "
          "One failure can stop reads and conditional writes. "
-         "{'spare_reads':0,'spare_votes':0,'spare_zones':[]}"},
+         "no spares"},
     };
     CASES_RUN (cases, s_judge);
 }

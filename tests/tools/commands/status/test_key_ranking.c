@@ -1,5 +1,5 @@
 /*  test_key_ranking.c - a key's rate is the sum over all nodes, and its size the largest. */
-#include "tests/tools/cases.h"
+#include "tests/tools/answers.h"
 #include "tools/commands/status/key_ranking.h"
 
 #define A "{'key':'a','rate':7.0,'bytes':20}"
@@ -14,13 +14,16 @@ Test (key_ranking, merges_the_nodes)
         "{'busiest':[" A "," B "],'largest':[" C "," A "]}",
         "{'busiest':[" A "," B "],'largest':[" C "," A "]}",
     };
-    json_t *replies =
-        cases_load ("{'one':{'top_keys':[{'key':'b','rate':5},{'key':'a','rate':3,'bytes':20}]},"
-                    "'two':{'top_keys':[{'key':'a','rate':4,'bytes':10},{'key':'c','bytes':30}]},"
-                    "'idle':{}}");
+    replies_t replies = answers_load_all (
+        "stats", "{'one':{'top_keys':[{'key':'b','rate':5.0},{'key':'a','rate':3.0,'bytes':20}]},"
+                 "'two':{'top_keys':[{'key':'a','rate':4.0,'bytes':10},{'key':'c','bytes':30}]},"
+                 "'idle':{}}");
     EACH_ROW (row, wanted) {
-        cases_take_json (key_ranking_merge (replies, (size_t) (row - wanted)));
+        key_ranking_t ranking = key_ranking_merge (&replies, (size_t) (row - wanted));
+        cases_take_json (key_ranking_json (&ranking));
+        cr_expect_eq (ranking.nodes, 2);
+        key_ranking_clear (&ranking);
         cases_expect ("three nodes", *row);
     }
-    json_decref (replies);
+    replies_clear (&replies);
 }

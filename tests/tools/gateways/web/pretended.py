@@ -64,7 +64,7 @@ class Pretended:
                     "members": [{"name": one.name, "state": "up", "reachable": True, "client": one.client_endpoint} for one in members]}
         if op == "stats":
             node.seconds += 1
-            return {"time": 1000 * node.seconds, "puts": node.writes * node.seconds, "top_keys": []}
+            return {"node": node.name, "time": 1000 * node.seconds, "puts": node.writes * node.seconds, "top_keys": []}
         if op == "ring":
             return {**shape, "nodes": [{"name": one.name} for one in members],
                     "owners": [[(partition + rank) % len(members) for rank in range(min(COPIES, len(members)))]

@@ -1,6 +1,6 @@
 /*  test_metrics.c - the polled replies as the samples of docs/reference/metrics.md. */
 #include "client/clock.h"
-#include "tests/tools/cases.h"
+#include "tests/tools/answers.h"
 #include "tools/gateways/web/status_report.h"
 
 Test (metrics, have_base_units_and_end_with_their_node)
@@ -18,31 +18,34 @@ Test (metrics, have_base_units_and_end_with_their_node)
         "cartwheel_disk_full{node=\"a\"} 0",
     };
     static target_t up, down;
-    up = (target_t){.name = (char[]){"a"}, .listed = true, .answered_ms = clock_now_ms ()};
-    up.status = cases_load ("{'node':'a','ready':true,'unreadable':12,'expiry_waits':'b',"
-                            "'purge_overdue':900,'members':"
-                            "[{'name':'a','reachable':true,'clock_offset':-1500}]}");
-    up.stats = cases_load ("{'gets':7,'hints':3,'disk_full':false}");
-    down = (target_t){.name = (char[]){"b\""}, .listed = true, .stats = up.stats};
+    up = (target_t){.callee.name = (char[]){"a"}, .listed = true, .answered_ms = clock_now_ms ()};
+    up.last_status =
+        answers_load ("status", "{'node':'a','ready':true,'unreadable':12,'expiry_waits':'b',"
+                                "'purge_overdue':900,'members':"
+                                "[{'name':'a','reachable':true,'clock_offset':-1500}]}");
+    up.last_stats = answers_load ("stats", "{'gets':7,'hints':3,'disk_full':false}");
+    down = (target_t){.callee.name = (char[]){"b\""}, .listed = true, .last_stats = up.last_stats};
     char *text = report_metrics (&(poller_t){.targets = (target_t *[]){&up, &down}, .count = 2});
     EACH_ROW (line, lines)
         cr_expect (strstr (text, *line), "%s is missing", *line);
     free (text);
-    json_decref (up.status);
-    json_decref (up.stats);
+    answer_clear (&up.last_status);
+    answer_clear (&up.last_stats);
 }
 
 Test (metrics, name_the_machine_if_each_replica_has_its_own)
 {
     static target_t first, shard;
-    first = (target_t){.name = (char[]){"a"}, .listed = true, .answered_ms = clock_now_ms ()};
-    shard = (target_t){.name = (char[]){"a#2"}, .listed = true};
-    first.status = cases_load ("{'node':'a','ready':true,'machines':{'spread':true},'members':["
-                               "{'name':'a','reachable':true,'machine':'left'},"
-                               "{'name':'b','reachable':true,'machine':'right'},"
-                               "{'name':'a#2','machine':'left','shard_of':'a'}]}");
-    for (int n = 2; n <= 3; n++) {
-        json_object_set_new (first.status, "n", json_integer (n));
+    first =
+        (target_t){.callee.name = (char[]){"a"}, .listed = true, .answered_ms = clock_now_ms ()};
+    shard = (target_t){.callee.name = (char[]){"a#2"}, .listed = true};
+    first.last_status =
+        answers_load ("status", "{'node':'a','ready':true,'machines':{'spread':true},'members':["
+                                "{'name':'a','reachable':true,'machine':'left'},"
+                                "{'name':'b','reachable':true,'machine':'right'},"
+                                "{'name':'a#2','machine':'left','shard_of':'a'}]}");
+    for (uint32_t n = 2; n <= 3; n++) {
+        first.last_status.status.n = n;
         char *text =
             report_metrics (&(poller_t){.targets = (target_t *[]){&first, &shard}, .count = 2});
         cr_expect (strstr (text, n == 2 ? "cartwheel_node_up{node=\"a#2\",machine=\"left\"} 0"
@@ -50,5 +53,5 @@ Test (metrics, name_the_machine_if_each_replica_has_its_own)
                    "%s", text);
         free (text);
     }
-    json_decref (first.status);
+    answer_clear (&first.last_status);
 }

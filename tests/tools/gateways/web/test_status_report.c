@@ -1,6 +1,6 @@
 /*  test_status_report.c - what the page is told when the nodes' views differ. */
 #include "client/clock.h"
-#include "tests/tools/cases.h"
+#include "tests/tools/answers.h"
 #include "tools/gateways/web/status_report.h"
 
 static target_t s_targets[3];
@@ -13,16 +13,17 @@ static void s_begin (void)
     static const char *const views[] = {
         "{'keys':1,'members':[{'name':'a','reachable':false,'fault':'disk'}]}",
         "{'keys':2,'members':[{'name':'a','reachable':false,'clock_offset':-300001}]}",
-        "{'keys':3,'members':[{'name':'a','clock_offset':5},{'name':'b','clock_offset':300000}]}"};
+        "{'keys':3,'members':[{'name':'a','reachable':true,'clock_offset':5},"
+        "{'name':'b','reachable':true,'clock_offset':300000}]}"};
     for (size_t i = 0; i < COUNT_OF (s_targets); i++)
-        s_targets[i] = (target_t){.name = names[i],
-                                  .listed = true,
-                                  .answered_ms = i > 0 ? clock_now_ms () : 0,
-                                  .health = healths[i],
-                                  .sentence = words[i],
-                                  .summary = words[i],
-                                  .status = cases_load (views[i]),
-                                  .stats = cases_load ("{'gets':7,'top_keys':[{'key':'k'}]}")};
+        s_targets[i] =
+            (target_t){.callee = {.name = names[i], .contact.endpoint = names[i]},
+                       .listed = true,
+                       .answered_ms = i > 0 ? clock_now_ms () : 0,
+                       .health = {.health = healths[i], .line = words[i]},
+                       .summary = words[i],
+                       .last_status = answers_load ("status", views[i]),
+                       .last_stats = answers_load ("stats", "{'gets':7,'top_keys':[{'key':'k'}]}")};
 }
 
 Test (status_report, shows_the_worst_view_and_no_stale_figure, .init = s_begin)
@@ -46,7 +47,7 @@ Test (status_report, shows_the_worst_view_and_no_stale_figure, .init = s_begin)
     cases_take_json (report);
     cases_expect ("the cluster", "{...'health':'bad','summary':'bad','state':'degraded',...");
     EACH_ROW (target, s_targets) {
-        json_decref (target->status);
-        json_decref (target->stats);
+        answer_clear (&target->last_status);
+        answer_clear (&target->last_stats);
     }
 }

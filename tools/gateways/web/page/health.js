@@ -16,6 +16,9 @@ let lastAnswer = 0;
 /** @param {number} number */
 const copies = number => `${whole(number)} ${number === 1 ? 'copy' : 'copies'}`;
 
+/** @param {string[]} parts */
+const join = (...parts) => parts.filter(Boolean).join('; ');
+
 /** @param {Status} status @param {Ring} ring */
 function facts ({nodes, regions = []}, {owners = [], n, r, w})
 {
@@ -45,7 +48,7 @@ function show (tone, word, summary, detail)
  * @param {Status} status @param {string} word @param {string} detail
  * @returns {Parameters<typeof show> | null}
  */
-function unreported ({state, summary, nodes}, word, detail)
+function unreported ({state, summary, notes, nodes}, word, detail)
 {
     const named = nodes.filter(node => node.name);
     const failing = named.filter(node => FAILING_S.includes(node.silent ?? 0));
@@ -58,9 +61,8 @@ function unreported ({state, summary, nodes}, word, detail)
     const news = `${several(silent.map(node => node.name))} ${verb} this page.`;
     if (!(state in TONES))
         return ['bad', word, `${summary} ${news}`, detail];
-    // The first part of the line counts the reachable nodes, and further parts begin with "; ".
     const reached = `${named.length - silent.length} of ${count(named.length, 'node')}`;
-    const line = [`this page reaches ${reached}`, ...detail.split('; ').slice(1)].join('; ');
+    const line = join(`this page reaches ${reached}`, notes);
     return state === 'degraded' ? ['warn', word, `${news} The last report was: ${summary}`, line]
         : ['warn', refuse ? 'refused' : 'no answer', news, line];
 }
@@ -69,7 +71,7 @@ function unreported ({state, summary, nodes}, word, detail)
 export function showHealth (status, ring)
 {
     const word = status.state.replace('_', ' ');
-    const detail = status.health.replace(`${word}: `, '');
+    const detail = join(status.cause, status.notes);
     const header = unreported(status, word, detail) ??
         [TONES[status.state] || 'bad', word, status.summary, detail];
     show(...header);
