@@ -6,6 +6,9 @@ EXTRA_DIST += \
 	%D%/node/package-lock.json \
 	%D%/node/package.json \
 	%D%/node/req.js \
+	%D%/opentelemetry/package-lock.json \
+	%D%/opentelemetry/package.json \
+	%D%/opentelemetry/spans.js \
 	%D%/req.py \
 	%D%/sla.py \
 	%D%/watch.py \

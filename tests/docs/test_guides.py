@@ -88,7 +88,7 @@ class Guides(Reader):
         """As far as the pages look into it, with the programs in build/."""
         shutil.copytree(os.path.join(SOURCE, "config"), os.path.join(self.clone, "config"),
                         ignore=shutil.ignore_patterns("data", "run"))  # of somebody who has followed README in these sources
-        shutil.copytree(os.path.join(SOURCE, "examples"), os.path.join(self.clone, "examples"), ignore=shutil.ignore_patterns("node"))
+        shutil.copytree(os.path.join(SOURCE, "examples"), os.path.join(self.clone, "examples"), ignore=shutil.ignore_patterns("node", "opentelemetry"))
         os.symlink(os.path.dirname(harness.program()), os.path.join(self.clone, "build"))
 
     def test_continuous_backup(self):
