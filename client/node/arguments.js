@@ -131,7 +131,7 @@ export function timeoutOf (given) {
 export function bytesOf (name, given) {
   if (typeof given === "string") {
     // Buffer.from would write U+FFFD for it, so that different keys became one.
-    if (/\p{Surrogate}/u.test(given)) refuse(name, "a string without half of a surrogate pair", given);
+    if (!given.isWellFormed()) refuse(name, "a string without half of a surrogate pair", given);
     return Buffer.from(given);
   }
   if (!ArrayBuffer.isView(given)) refuse(name, "a string or bytes (a Buffer or Uint8Array)", given, conversionOf(given));

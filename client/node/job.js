@@ -69,7 +69,9 @@ export class Job {
   /** Takes the call's place. It must do so before its first `await`.
    *  @param {Buffer} key @param {import("./order.js").Access} access @param {boolean} merges */
   enter (key, access, merges = false) {
-    const [name, { lines, updates }, nested] = [key.toString("latin1"), this.#shared, merging.getStore()?.lines];
+    const name = key.toString("latin1");
+    const { lines, updates } = this.#shared;
+    const nested = merging.getStore()?.lines;
     this.#place = new Place();
     if (nested) this.#place.join(nested, name, access);
     if (!nested || !updates.has(name)) this.#place.join(lines, name, access);

@@ -21,12 +21,12 @@ export const ALONE = { mode: "alone" };
 
 /** The key's own value and count are the field without a name. @type {(request: Request) => Access} */
 export function accessOf (request) {
-  const { op, changes = [request] } = request;
+  const { op } = request;
   if (op === "get" || op === "ttl") return READ;
   if (op === "expire" || op === "persist" || request.if_unchanged || request.persist || (request.ttl && op !== "put")) return ALONE;
   /** @type {Map<string, Mode>} */
   const fields = new Map();
-  for (const change of changes) {
+  for (const change of request.changes ?? [request]) {
     if (!change.field && change.op !== "add") return ALONE;
     const name = change.field ? plainOf(change.field.toString("latin1")) : "";
     fields.set(name, change.op === "add" && fields.get(name) !== "alone" ? "add" : "alone");
@@ -71,9 +71,12 @@ export class Place {
       if (--group.size > 0 || group !== line.first) continue;
       let first = group.next;
       while (first?.size === 0) first = first.next;
-      if (first) line.first = first;
-      else line.lines.delete(line.name);
-      for (const place of first?.waiting?.splice(0) ?? []) if (--place.blockers === 0) place.begin?.();
+      if (!first) {
+        line.lines.delete(line.name);
+        continue;
+      }
+      line.first = first;
+      for (const place of first.waiting?.splice(0) ?? []) if (--place.blockers === 0) place.begin?.();
     }
   }
 }

@@ -175,7 +175,8 @@ const parts = {
     other.close();
     assert.match(noted[0], new RegExp(`:${port}: .*after the other nodes`));
     const began = performance.now();
-    const ends = await Promise.allSettled(Array.from({ length: 20000 }, () => lonely.get("nobody")));
+    const ends = await Promise.allSettled(Array.from({ length: 20000 }, (_, number) => // The puts wait for each other.
+      (number % 100 ? lonely.get("nobody") : lonely.put("somebody", "v"))));
     assert(ends.every((end) => end.reason?.status === "no_node"));
     assert(performance.now() - began < 8000); // one after the other they would take 16 s
     lonely.close();
