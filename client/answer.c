@@ -3,10 +3,19 @@
 
 #include "blocking.h"
 
-static const schema_t *const s_schemas[] = {
-    &changes_reply_schema, &compact_reply_schema, &events_reply_schema, &inspect_reply_schema,
-    &ping_reply_schema,    &plan_reply_schema,    &ring_reply_schema,   &scrub_reply_schema,
-    &stats_reply_schema,   &status_reply_schema,  &user_reply_schema,   NULL};
+static const schema_t *const s_schemas[] = {&changes_reply_schema,
+                                            &compact_reply_schema,
+                                            &events_reply_schema,
+                                            &inspect_reply_schema,
+                                            &ping_reply_schema,
+                                            &plan_reply_schema,
+                                            &ring_reply_schema,
+                                            &scrub_reply_schema,
+                                            &slow_reply_schema,
+                                            &stats_reply_schema,
+                                            &status_reply_schema,
+                                            &user_reply_schema,
+                                            NULL};
 
 call_t answer_prepare (answer_t *self, const char *op, const request_t *request)
 {

@@ -20,6 +20,7 @@ typedef struct {
         plan_reply_t plan;
         ring_reply_t ring;
         scrub_reply_t scrub;
+        slow_reply_t slow;
         stats_reply_t stats;
         status_reply_t status;
         user_reply_t user;

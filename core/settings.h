@@ -70,6 +70,7 @@ typedef struct {
     uint8_t w;
     policy_t policy;
     uint32_t timeout_ms; /* request/timeout */
+    uint32_t slow_ms;    /* request/slow; 0: none is kept, as in the simulator */
     durability_t durability;
     uint32_t sync_ms;
     uint64_t value_bytes; /* limits/value */
@@ -98,6 +99,12 @@ typedef struct {
 static inline uint64_t settings_share (const settings_t *self, uint64_t amount)
 {
     return self->sharers > 1 ? amount / self->sharers : amount;
+}
+
+/*  Returns the longest wait that does not help to explain a slow request. */
+static inline uint64_t settings_long_wait_us (const settings_t *self)
+{
+    return self->slow_ms > 0 ? self->slow_ms * UINT64_C (1000) / 8 : UINT64_MAX;
 }
 
 /*  Returns true if a hash or a patch may stand for a state of this size. */

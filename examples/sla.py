@@ -3,18 +3,21 @@
 
 Each second it says whether 99.9 % of the last five minutes' requests took under 300 ms. Percentiles
 of several nodes cannot be combined, but the counts of their histograms can. A failed request counts
-as slow. Press Ctrl-C to stop it.
+as slow. A node cannot time the requests that wait while it stands still, so the line also names each
+node that has paused for 300 ms or more. Press Ctrl-C to stop it.
 """
 import argparse
 import signal
 import time
 from collections import deque
+from collections.abc import Iterable
 from typing import Any, NamedTuple
 
 import msgpack  # type: ignore[import]
 import zmq
 
 LIMIT_US = 300_000
+UNSEEN_US = 50_000  # A pause can be this much longer than a node with clients reports.
 SILENT_S = 10  # A member without an event for so long does not count as reporting.
 
 
@@ -48,6 +51,14 @@ def verdict(fast: int, total: int, seconds: float) -> str:
             f"in {seconds:.0f} s took under {LIMIT_US // 1000} ms")
 
 
+def stalls(pauses: Iterable[tuple[float, str, int]]) -> str:
+    """Tells the longest pause of each node."""
+    longest: dict[str, int] = {}
+    for _, node, pause_us in pauses:
+        longest[node] = max(pause_us, longest.get(node, 0))
+    return "".join(f"; {node} stood still for {longest[node] / 1e6:.1f} s" for node in sorted(longest))
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description="Check that 99.9 % of requests take under 300 ms.")
     parser.add_argument("--window", type=float, default=300, metavar="SECONDS")
@@ -65,6 +76,7 @@ def main() -> None:
 
     latest: dict[str, Counts] = {}
     window: deque[tuple[float, int, int]] = deque()  # a time, and the growth until then
+    pauses: deque[tuple[float, str, int]] = deque()  # a time, a node, and its pause in µs
     members, began = len(args.endpoints), time.monotonic()
     while True:
         due = time.monotonic() + 1
@@ -74,11 +86,14 @@ def main() -> None:
             # The first event of a node only tells where its counts begin.
             window.append((counts.heard, *growth(latest.get(stats["node"], counts), counts)))
             latest[stats["node"]] = counts
+            if stats.get("stood_still", 0) + UNSEEN_US >= LIMIT_US:  # 0.14.0 reports no pauses.
+                pauses.append((counts.heard, stats["node"], stats["stood_still"]))
             members = 1 + stats["peers_up"] + stats["peers_down"]
-        while window and window[0][0] < now - args.window:
-            window.popleft()
+        for recent in window, pauses:
+            while recent and recent[0][0] < now - args.window:
+                recent.popleft()
         line = verdict(sum(one[1] for one in window), sum(one[2] for one in window),
-                       min(args.window, now - began))
+                       min(args.window, now - began)) + stalls(pauses)
         reporting = sum(one.heard > now - SILENT_S for one in latest.values())
         if reporting < members:
             line += f"; {reporting} of {members} members report"

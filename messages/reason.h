@@ -18,7 +18,8 @@
     REASON (NO_SUCH_MEMBER, no_such_member, BAD_REQUEST)         \
     REASON (PUT_ID_USED, put_id_used, BAD_REQUEST)               \
     REASON (SIBLINGS_LIMIT, siblings_limit, TOO_MANY_SIBLINGS)   \
-    REASON (OVERSIZED_WRITE, oversized_write, TOO_LARGE)
+    REASON (OVERSIZED_WRITE, oversized_write, TOO_LARGE)         \
+    REASON (KEY_FULL, key_full, TOO_MANY_SIBLINGS)
 
 #define REASON(upper, lower, status) REASON_##upper,
 typedef enum { REASON_NONE, REASONS (REASON) REASON_COUNT } reason_t;

@@ -32,6 +32,8 @@ struct handler {
     void (*describe_read) (const coordinator_t *self, const operation_t *operation,
                            const object_t *object, get_reply_t *got);
     void (*describe_write) (coordinator_t *self, operation_t *operation, write_reply_t *written);
+    /* Returns true if the operation waits for other requests of its key. */
+    bool (*awaits_rival) (const operation_t *operation);
     /* Frees the handler's own state. */
     void (*clear) (operation_t *operation);
 

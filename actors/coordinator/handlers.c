@@ -10,6 +10,7 @@
 #include "disputes.h"
 #include "get.h"
 #include "key_listing.h"
+#include "overwrite.h"
 #include "put.h"
 #include "script_op.h"
 
@@ -58,6 +59,14 @@ static step_t s_tick_report (coordinator_t *self, operation_t *operation, uint64
     return report_tick (self, operation, now_us, effects);
 }
 
+/*  A write with `replace` has its acknowledgements, and waits out an earlier try (overwrite.h). */
+static bool s_awaits_earlier_try (const operation_t *operation)
+{
+    return operation->phase == PHASE_REPLICATE &&
+           overwrite_is_early (operation, operation->waits.stepped_us) &&
+           quorum_count (&operation->quorum, QUORUM_STORED, operation->strict) >= operation->need;
+}
+
 static const handler_t s_get = {.begin = get_begin,
                                 .tick = get_tick,
                                 .reply = get_on_reply,
@@ -68,6 +77,7 @@ static const handler_t s_get = {.begin = get_begin,
 static const handler_t s_put = {.begin = put_begin,
                                 .tick = put_tick,
                                 .reply = put_reply,
+                                .awaits_rival = s_awaits_earlier_try,
                                 .retry_fields = "put_id and context",
                                 .measures_load = true,
                                 .spares_loaded = true,

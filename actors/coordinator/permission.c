@@ -33,7 +33,7 @@ static const permission_rule_t s_rules[OP_COUNT] = {
     [OP_REPLICAS] = RULE_OPERATE, [OP_BACKGROUND] = RULE_OPERATE, [OP_BACKUP] = RULE_OPERATE,
     [OP_COMPACT] = RULE_OPERATE,  [OP_SCRUB] = RULE_OPERATE,      [OP_USER] = RULE_OPERATE,
     [OP_SECRET] = RULE_OPERATE,   [OP_TURN] = RULE_WRITE,         [OP_SCRIPT] = RULE_LIST,
-    [OP_SPREAD] = RULE_OPERATE,   [OP_CREATE] = RULE_OPERATE,
+    [OP_SPREAD] = RULE_OPERATE,   [OP_CREATE] = RULE_OPERATE,     [OP_SLOW] = RULE_MONITOR,
 };
 
 void permission_learn_access (coordinator_t *self, access_t *access)
@@ -202,6 +202,13 @@ void permission_attach (operation_t *operation, const user_row_t *user, bytes_t 
 bool permission_shows (const operation_t *operation, bytes_t key)
 {
     return operation->user == NULL || s_lack (operation->user, RULE_READ, key) == NULL;
+}
+
+void permission_conceal (const operation_t *operation, slow_request_list_t *requests)
+{
+    for (size_t i = 0; i < requests->count; i++)
+        if (!permission_shows (operation, requests->items[i].key))
+            OMIT (slow_request, &requests->items[i], key);
 }
 
 bool permission_narrow (const operation_t *operation, bytes_t *prefix)

@@ -31,6 +31,8 @@ void permission_report (const coordinator_t *self, status_reply_t *status);
 void permission_attach (operation_t *operation, const user_row_t *user, bytes_t key);
 /*  Returns true if the operation's reply may name this key. */
 bool permission_shows (const operation_t *operation, bytes_t key);
+/*  Leaves out the keys that the client may not see. */
+void permission_conceal (const operation_t *operation, slow_request_list_t *requests);
 /*  Replaces a listing's prefix by a view of the longest one that covers all matching keys of the
  *  user. Otherwise the end of a page would reveal whether other users' keys match. Returns false if
  *  no key of the user can match. */

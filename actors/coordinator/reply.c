@@ -70,13 +70,49 @@ static void s_send_to_member (const operation_t *operation, const schema_t *sche
                   &message);
 }
 
-static void s_done (coordinator_t *self, operation_t *operation)
+/*  `with_starts` also tells when each replica was asked. */
+static attempt_list_t s_explain (const coordinator_t *self, const operation_t *operation,
+                                 uint64_t now_us, bool with_starts)
+{
+    attempt_list_t list = {.items = memory_new (operation->quorum.count, sizeof (attempt_t))};
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        const attempt_state_t *asked = &operation->quorum.items[i];
+        if (!asked->asked && asked->result == RESULT_PENDING)
+            continue;
+        uint64_t took = asked->took_us;
+        if (asked->asked && asked->result == RESULT_PENDING)
+            took = now_us - asked->asked_us;
+        attempt_t *attempt = &list.items[list.count++];
+        GIVE (attempt, attempt, node, reply_node_name (self, asked->node));
+        GIVE (attempt, attempt, slot, asked->slot);
+        GIVE (attempt, attempt, role, bytes_text (asked->hint ? "fallback" : "owner"));
+        GIVE (attempt, attempt, result, bytes_text (result_name (asked->result)));
+        GIVE (attempt, attempt, took, took);
+        if (with_starts && asked->asked)
+            GIVE (attempt, attempt, asked, asked->asked_us - operation->began_us);
+    }
+    return list;
+}
+
+/*  Returns true if a request for data has taken longer than request/slow, or has timed out. */
+static bool s_is_slow (const coordinator_t *self, const operation_t *operation)
+{
+    uint64_t slow_us = self->settings.slow_ms * UINT64_C (1000), now_us = self->stepped_us;
+    return (now_us - operation->began_us > slow_us || now_us >= operation->deadline_us) &&
+           slow_us > 0 && (operation_reads (operation) || operation_writes (operation));
+}
+
+static void s_done (coordinator_t *self, operation_t *operation, status_t status,
+                    effects_t *effects)
 {
     assert (!operation->answered);
     operation->answered = true;
     memory_budget_settle (self, operation);
     if (operation->client.size == 0)
         return;
+    if (s_is_slow (self, operation))
+        slow_log_note (self, operation, status, s_explain (self, operation, self->stepped_us, true),
+                       effects);
     overload_note_reply (&self->overload, self->unanswered, operation, self->stepped_us);
     self->unanswered--;
     self->forwarded -= operation->forward.to != 0;
@@ -91,7 +127,7 @@ void reply_send (coordinator_t *self, operation_t *operation, status_t status,
                 reply, effects);
     else if (operation->forward.from != 0)
         s_send_to_member (operation, schema, reply, effects);
-    s_done (self, operation);
+    s_done (self, operation, status, effects);
 }
 
 /*  `operation` is NULL if the request never became one. */
@@ -135,7 +171,7 @@ static step_t s_fail (coordinator_t *self, operation_t *operation, effects_t *ef
     if (operation->client.size > 0)
         s_refuse (self, operation->client, operation->reply_id, effects, status, reason, operation,
                   text);
-    s_done (self, operation);
+    s_done (self, operation, status, effects);
     return STEP_DONE;
 }
 
@@ -190,22 +226,7 @@ bytes_t reply_node_name (const coordinator_t *self, uint64_t node)
 attempt_list_t reply_explain (const coordinator_t *self, const operation_t *operation,
                               uint64_t now_us)
 {
-    attempt_list_t list = {.items = memory_new (operation->quorum.count, sizeof (attempt_t))};
-    for (size_t i = 0; i < operation->quorum.count; i++) {
-        const attempt_state_t *asked = &operation->quorum.items[i];
-        if (!asked->asked && asked->result == RESULT_PENDING)
-            continue;
-        uint64_t took = asked->took_us;
-        if (asked->asked && asked->result == RESULT_PENDING)
-            took = now_us - asked->asked_us;
-        attempt_t *attempt = &list.items[list.count++];
-        GIVE (attempt, attempt, node, reply_node_name (self, asked->node));
-        GIVE (attempt, attempt, slot, asked->slot);
-        GIVE (attempt, attempt, role, bytes_text (asked->hint ? "fallback" : "owner"));
-        GIVE (attempt, attempt, result, bytes_text (result_name (asked->result)));
-        GIVE (attempt, attempt, took, took);
-    }
-    return list;
+    return s_explain (self, operation, now_us, false);
 }
 
 step_t reply_fail_if_starved (coordinator_t *self, operation_t *operation, effects_t *effects)

@@ -47,13 +47,31 @@ queued_reply_t commit_queue_take (commit_queue_t *self)
     return self->items[self->first++];
 }
 
-void commit_queue_commit (commit_queue_t *self, uint64_t sequence)
+void commit_queue_commit (commit_queue_t *self, uint64_t sequence, uint64_t now_us)
 {
     for (size_t i = self->count; i > 0; i--) {
         queued_reply_t *held = &self->items[self->first + i - 1];
         if (held->sequence != COMMIT_QUEUE_NOT_COMMITTED)
             return;
         held->sequence = sequence;
+        held->committed_us = now_us;
+    }
+}
+
+void commit_queue_note_flush (commit_queue_t *self, uint64_t sequence, uint64_t now_us,
+                              uint64_t long_us)
+{
+    for (size_t i = 0; i < self->count; i++) {
+        const queued_reply_t *held = &self->items[self->first + i];
+        uint64_t waited_us = now_us - held->committed_us;
+        if (held->sequence > sequence || waited_us <= long_us)
+            return;
+        switch ((int) held->message->type) {
+        case MESSAGE_read_reply: held->message->read_reply.flush_us = waited_us; break;
+        case MESSAGE_mint_reply: held->message->mint_reply.flush_us = waited_us; break;
+        case MESSAGE_replicate_reply: held->message->replicate_reply.flush_us = waited_us; break;
+        default: break;
+        }
     }
 }
 

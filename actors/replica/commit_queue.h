@@ -13,6 +13,7 @@
 
 typedef struct {
     uint64_t sequence; /* of the commit; COMMIT_QUEUE_NOT_COMMITTED before it */
+    uint64_t committed_us;
     address_t to;
     message_t *message;
 } queued_reply_t;
@@ -37,7 +38,12 @@ const queued_reply_t *commit_queue_first (const commit_queue_t *self);
 queued_reply_t commit_queue_take (commit_queue_t *self);
 
 /*  The replies queued since the last commit belong to commit `sequence`. */
-void commit_queue_commit (commit_queue_t *self, uint64_t sequence);
+void commit_queue_commit (commit_queue_t *self, uint64_t sequence, uint64_t now_us);
+
+/*  The commits up to `sequence` are on disk. Each reply to a coordinator that has waited longer
+ *  than `long_us` for that gets the time in its `flush_us`. */
+void commit_queue_note_flush (commit_queue_t *self, uint64_t sequence, uint64_t now_us,
+                              uint64_t long_us);
 
 void commit_queue_clear (commit_queue_t *self);
 

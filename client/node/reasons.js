@@ -10,6 +10,7 @@ export const STATUS_OF = new Map([
   ["put_id_used", "bad_request"],
   ["siblings_limit", "too_many_siblings"],
   ["oversized_write", "too_large"],
+  ["key_full", "too_many_siblings"],
 ]);
 
 /** Returns the reply's reason. That is undefined also if it is unknown, or of another status.

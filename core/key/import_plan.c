@@ -16,8 +16,9 @@
 
 static const char s_large[] = "a value is larger than limits/value; raise that, and import again";
 static const char s_wide[] = "the key has 10000 fields; remove some, and import again";
-static const char s_crowded[] = "another sibling would exceed limits/siblings, or 4 times "
-                                "limits/value in all; merge or delete some, and import again";
+static const char s_crowded[] =
+    "another sibling would exceed limits/siblings, or 4 times "
+    "limits/value in all; merge siblings or delete fields, and import again";
 static const char s_huge[] = "its version history is too large to store; to replace the cluster's "
                              "values by the file's, delete the key, and import again";
 static const char s_folded[] =

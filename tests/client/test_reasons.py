@@ -58,6 +58,23 @@ class Reasons(unittest.TestCase):
         state = self.served(wide, op="get", key=b"key", whole=True)["object"]
         self.expect(ask(narrow, op="restore", key=b"key", object=state), "siblings_limit", 3)
 
+    def test_a_key_that_is_full_without_siblings(self):
+        node = self.start(value=1024)
+        for number in range(4):
+            self.served(node, op="put", key=b"key", field=b"%d" % number, value=bytes(1024))
+        more = {"field": b"more", "value": bytes(1024)}
+        self.expect(ask(node, op="put", key=b"key", **more), "key_full")
+        tag = self.served(node, op="get", key=b"key", fields=True, decided=True)["tag"]
+        self.expect(ask(node, op="put", key=b"key", if_unchanged=tag, **more), "key_full")
+        for call in "put", "set":
+            self.expect_of_clients(node, "key_full", call, **more)
+        ran = Ran("--node", node.client_endpoint, "put", "key", "x" * 1024, "--field", "more")
+        self.assertEqual(ran.status, REFUSED)
+        self.assertIn("remove some fields", ran.err)
+        self.assertNotIn("merge", ran.err)
+        sibling = ask(node, op="put", key=b"key", field=b"0", value=b"x" * 1024)  # A put with a context would fit.
+        self.assertEqual((sibling["status"], sibling.get("reason")), ("too_many_siblings", None))
+
     def test_a_write_that_no_message_holds(self):
         node = self.start(value=1024)
         self.served(node, op="ring")

@@ -14,7 +14,7 @@ import harness
 import releases
 import samples
 from cluster import ClusterCase, ask
-from commands import ABSENT, DONE, environment
+from commands import ABSENT, DONE, Ran, environment
 from harness import wait_for
 from load import Load
 
@@ -201,6 +201,15 @@ class LastRelease(ClusterCase):
                 self.expect()
             restored.stop()
         source.stop()
+
+    def test_slow_names_the_members_that_keep_no_slow_requests(self):
+        new, old = self.begin(NEW, OLD).nodes
+        for node in new, old:
+            ran = Ran("--node", node.client_endpoint, "slow", "--json")
+            found = json.loads(ran.out)
+            self.assertEqual((ran.status, found["nodes"], found["missing"], found["too_old"]), (DONE, 1, [], ["node2"]))
+            self.assertIn("node2 runs an older release", ran.err)
+            self.assertEqual(self.client_of(node).op("slow", node="node2")["status"], "bad_request")
 
 
 if __name__ == "__main__":

@@ -48,7 +48,7 @@ ANYONE = (*READERS, "monitor")
 # By op: the roles besides the operator, and the fields. Those of operators' ops change nothing.
 RULES = {
     **dict.fromkeys(("ping", "ring", "status"), (ANYONE, {})),
-    **dict.fromkeys(("stats", "events", "plan"), (("monitor",), {})),
+    **dict.fromkeys(("stats", "slow", "events", "plan"), (("monitor",), {})),
     **dict.fromkeys(("get", "ttl", "inspect"), (READERS, {"key": b""})),
     **dict.fromkeys(("add", "persist"), (WRITERS, {"key": b""})),
     **dict.fromkeys(("compact", "scrub"), ((), {"watch": True})),

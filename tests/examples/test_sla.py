@@ -1,8 +1,10 @@
 #!/usr/bin/python3
 """test_sla.py - examples/sla.py, and the histograms in the monitor stream on which it rests."""
 import os
+import re
 import runpy
 import subprocess
+import time
 
 import harness
 from cluster import ClusterCase
@@ -31,7 +33,7 @@ class Sla(ClusterCase):
             self.delete(b"cart", self.put(b"cart", b"milk"))
             self.ok("add", key=b"sold")
             self.client_of(cluster[1]).op("get", key=b"cart")
-            sla.expect("... % of 4 requests in ... s took under 300 ms")
+            sla.expect("... % of 4 requests in ... s took under 300 ms...")
             cluster[1].kill()
             sla.expect("... % of 4 requests ...; 1 of 2 members report")
             self.refused("unavailable", {"op": "get", "key": b"cart"})
@@ -39,7 +41,23 @@ class Sla(ClusterCase):
             cluster[1].start()
             cluster.wait_ready()
             self.client_of(cluster[1]).op("get", key=b"cart")
-            sla.expect("missed: ... % of 6 requests in ... s took under 300 ms")
+            sla.expect("missed: ... % of 6 requests in ... s took under 300 ms...")  # A busy machine adds pauses.
+            self.assertNotRegex(sla.text(), "of 6 requests.*members report")
+
+    def test_a_pause_is_told_until_it_leaves_the_window(self):
+        node = self.new_cluster(1, interval=100).start()[0]
+        with Terminal([PROGRAM, "--window", "2", node.monitor], stdin=subprocess.DEVNULL) as sla:
+            sla.expect("no requests in ... s")
+            client = self.client_of(node)
+            client.op("get", key=b"cart")
+            node.pause()
+            client.send({"op": "get", "key": b"cart"})
+            time.sleep(0.6)  # This is the pause.
+            node.resume()
+            sla.expect("...; node1 stood still for ... s")
+            self.assertGreaterEqual(max(map(float, re.findall(r"still for ([\d.]+)", sla.text()))), 0.55)
+            sla.clear()
+            sla.expect("no requests in 2 s")
 
     def test_a_slow_put_counts_and_leaves_the_window(self):
         cluster = self.new_cluster(2, interval=100).start()

@@ -32,7 +32,7 @@ AT_ONCE = 64
 NO_NAME = "x" * 64 + ".invalid"
 # The words of each command that ends by itself. FOLDER stands for a new path, and FILE for a file with one key.
 WORDS = ["get k", "put k v", "add k", "write k put a 1", "delete k", "expire k 9", "persist k", "ttl k", "keys", "watch",
-         "inspect k", "shell", "plan replicas 2", "join", "leave", "remove node9", "replicas", "status", "top", "hotkeys", "ping", "ring",
+         "inspect k", "shell", "plan replicas 2", "join", "leave", "remove node9", "replicas", "status", "top", "hotkeys", "slow", "ping", "ring",
          "prefixes", "monitor", "timeline", "pause all", "resume all", "rate 5", "compact", "scrub", "spread", "create",
          "backup FOLDER", "export FOLDER", "export --follow FOLDER", "import --json-lines FILE", "bench"]
 SECURED = ["user list", "secret finish"]  # Without credentials, these ask no node.

@@ -1,7 +1,8 @@
 /*  broadcast.h - sends one request to every member, concurrently.
  *
- *  `status` and `stats` go to the members of other regions by a detour (callee.h), and directly
- *  only if that fails. Either way, a member that has `answered` has its reply in `contact.answer`.
+ *  `status`, `stats` and `slow` go to the members of other regions by a detour (callee.h), and
+ *  directly only if that fails. Either way, a member that has `answered` has its reply in
+ *  `contact.answer`.
  */
 #ifndef CARTWHEEL_BROADCAST_H
 #define CARTWHEEL_BROADCAST_H

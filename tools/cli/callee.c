@@ -71,7 +71,8 @@ void callee_ask (callee_t *self, const char *op, uint32_t wait_ms, route_t route
     self->answered = false;
     self->op = op;
     self->wait_ms = wait_ms;
-    self->route = !strcmp (op, "status") || !strcmp (op, "stats") ? route : ROUTE_DIRECT;
+    bool forwards = !strcmp (op, "status") || !strcmp (op, "stats") || !strcmp (op, "slow");
+    self->route = forwards ? route : ROUTE_DIRECT;
     if (self->route == ROUTE_DETOUR_FIRST)
         s_ask_by_detour (self);
     else if (self->route == ROUTE_DETOUR_SECOND && self->direct_fails && s_ask_by_detour (self))

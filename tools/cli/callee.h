@@ -1,7 +1,7 @@
 /*  callee.h - asks one member, directly or by a detour, and never blocks.
  *
- *  The client ports of other regions may be closed. So `status` and `stats` can take a detour
- *  through the nodes of the command line. Each of the two tries has the full wait.
+ *  The client ports of other regions may be closed. So `status`, `stats` and `slow` can take a
+ *  detour through the nodes of the command line. Each of the two tries has the full wait.
  *
  *  A node of another cluster at a member's address gets no request. It counts as a member that does
  *  not answer, and a warning names it once.
@@ -61,8 +61,8 @@ bool callee_set_key (callee_t *self, const uint8_t *key);
 /*  Works like contact_expect, for both routes. */
 void callee_expect (callee_t *self, bytes_t cluster_id);
 
-/*  Starts a request on an idle callee. `op` must stay valid until it ends. Ops other than `status`
- *  and `stats` always go directly. */
+/*  Starts a request on an idle callee. `op` must stay valid until it ends. Ops that cannot take
+ *  a detour always go directly. */
 void callee_ask (callee_t *self, const char *op, uint32_t wait_ms, route_t route);
 bool callee_is_busy (const callee_t *self);
 struct pollfd callee_poll (const callee_t *self);

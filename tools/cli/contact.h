@@ -31,8 +31,8 @@ void contact_expect (contact_t *self, bytes_t cluster_id);
 
 /*  Starts a request without waiting. The request's bytes must stay valid while `busy` is set. */
 void contact_ask (contact_t *self, const char *op, const request_t *request, uint32_t timeout_ms);
-/*  Asks the nodes of the command line for a member's `status` or `stats`. The contact needs no
- *  contact_open: zero it before the first request. */
+/*  Asks the nodes of the command line for a member's `status`, `stats` or `slow`. The contact needs
+ *  no contact_open: zero it before the first request. */
 void contact_ask_through (contact_t *self, const options_t *options, const char *member,
                           const char *op, uint32_t timeout_ms);
 struct pollfd contact_poll (const contact_t *self);

@@ -2,13 +2,15 @@
 #include "forward.h"
 
 #include "actors/coordinator/attempts.h"
+#include "actors/coordinator/permission.h"
 #include "actors/coordinator/reply.h"
 #include "stale_tokens.h"
 
 bool forward_is_needed (const coordinator_t *self, const operation_t *operation,
                         const request_t *request)
 {
-    return (operation->op == OP_STATUS || operation->op == OP_STATS) && HAS_ADMIN (request, node) &&
+    op_t op = operation->op;
+    return (op == OP_STATUS || op == OP_STATS || op == OP_SLOW) && HAS_ADMIN (request, node) &&
            !bytes_equal (request->admin.node, bytes_text (self->settings.name));
 }
 
@@ -33,9 +35,25 @@ step_t forward_begin (coordinator_t *self, operation_t *operation, bytes_t name,
         message_t *message = message_new (MESSAGE_forwarded);
         message->forwarded.request = operation->id;
         message->forwarded.stats = operation->op == OP_STATS;
+        message->forwarded.slow = operation->op == OP_SLOW;
         attempts_send (self, node, &message, effects);
     }
     return (step_t){.done = operation->answered};
+}
+
+/*  A member of 0.14.0 takes the question for one about its `status`. */
+static void s_take_slow (coordinator_t *self, operation_t *operation, bytes_t frame,
+                         effects_t *effects)
+{
+    slow_reply_t slow = {0};
+    if (codec_decode (&slow_reply_schema, frame, &slow, NULL) == 0 &&
+        HAS (slow_reply, &slow, requests)) {
+        permission_conceal (operation, &slow.requests);
+        REPLY (self, operation, slow_reply, &slow, STATUS_OK, effects);
+    } else
+        reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
+                       "that member keeps no slow requests; upgrade it to 0.15.0");
+    codec_clear (&slow_reply_schema, &slow);
 }
 
 step_t forward_take (coordinator_t *self, operation_t *operation, const forwarded_t *answer,
@@ -45,8 +63,10 @@ step_t forward_take (coordinator_t *self, operation_t *operation, const forwarde
     stats_reply_t stats;
     if (operation->forward.to != answer->node)
         return STEP_CONTINUE;
-    if (operation->op == OP_STATUS &&
-        codec_decode (&status_reply_schema, answer->reply, &status, NULL) == 0) {
+    if (operation->op == OP_SLOW)
+        s_take_slow (self, operation, answer->reply, effects);
+    else if (operation->op == OP_STATUS &&
+             codec_decode (&status_reply_schema, answer->reply, &status, NULL) == 0) {
         stale_tokens_conceal (operation, &status);
         REPLY (self, operation, status_reply, &status, STATUS_OK, effects);
         codec_clear (&status_reply_schema, &status);

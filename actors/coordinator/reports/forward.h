@@ -1,4 +1,4 @@
-/*  forward.h - gets `status` or `stats` of another member, for a client that names it in `node`.
+/*  forward.h - gets `status`, `stats` or `slow` of the member that a client names in `node`.
  *
  *  Only the peer and gossip ports are open between regions. So the question and its answer each go
  *  to the other node's replica, which hands them to its coordinator. Nothing is cached: an answer
@@ -12,7 +12,7 @@
 
 #include "actors/coordinator/coordinator_state.h"
 
-/*  Returns true for a `status` or `stats` that names another node than this one. */
+/*  Returns true for one of these ops that names another node than this one. */
 bool forward_is_needed (const coordinator_t *self, const operation_t *operation,
                         const request_t *request);
 

@@ -64,6 +64,18 @@ void report_ping (coordinator_t *self, operation_t *operation, effects_t *effect
     bytes_clear (&pong.cluster_id);
 }
 
+void report_slow (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    slow_reply_t reply = {0};
+    GIVE (slow_reply, &reply, node, bytes_text (self->settings.name));
+    GIVE (slow_reply, &reply, threshold, self->settings.slow_ms);
+    GIVE (slow_reply, &reply, count, self->slow_log.count);
+    GIVE (slow_reply, &reply, requests, slow_log_list (&self->slow_log));
+    permission_conceal (operation, &reply.requests);
+    REPLY (self, operation, slow_reply, &reply, STATUS_OK, effects);
+    free (reply.requests.items);
+}
+
 /* ---- ring ---- */
 
 /*  Encodes the owners of each partition's local open slots, as indexes into the reply's `nodes`.
@@ -586,6 +598,8 @@ step_t report_reply (coordinator_t *self, operation_t *operation, uint64_t now_u
         GIVE (stats, &stats, spreads,
               statistics_durations (&self->statistics, STATISTICS_EVENT_HISTOGRAMS));
         GIVE (stats, &stats, no_cluster, self->ring == NULL);
+        GIVE (stats, &stats, stood_still, self->pauses.longest_us);
+        self->pauses.longest_us = 0;
         effects_publish (effects, "stats", &stats_schema, &stats);
         codec_clear (&stats_schema, &stats);
     } else if (operation->op == OP_STATUS)

@@ -1,4 +1,4 @@
-/*  report.h - a node's reports: ping, ring, plan, status, stats, and the `stats` event. */
+/*  report.h - a node's reports: ping, slow, ring, plan, status, stats, and the `stats` event. */
 #ifndef CARTWHEEL_REPORT_H
 #define CARTWHEEL_REPORT_H
 
@@ -6,6 +6,7 @@
 
 /*  Answered at once from the coordinator's own state. */
 void report_ping (coordinator_t *self, operation_t *operation, effects_t *effects);
+void report_slow (coordinator_t *self, operation_t *operation, effects_t *effects);
 void report_ring (coordinator_t *self, operation_t *operation, effects_t *effects);
 /*  The reply to `plan`: the effect of a change of the membership (plan.h). */
 void report_plan (coordinator_t *self, operation_t *operation, const request_t *request,

@@ -90,6 +90,7 @@ void statistics_report (const statistics_t *self, stats_t *stats)
     OMIT (stats, stats, started);
     OMIT (stats, stats, spreads);
     OMIT (stats, stats, no_cluster);
+    OMIT (stats, stats, stood_still);
 }
 
 static void s_spread (const durations_t *durations, const char *op, latency_histogram_t *spread)

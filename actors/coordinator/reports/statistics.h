@@ -59,8 +59,8 @@ void statistics_note_write (statistics_t *self, op_t op, uint64_t took_us);
 /*  An interval has ended: the histograms that were filled are now `last`. */
 void statistics_end_interval (statistics_t *self);
 
-/*  Fills the counters and latencies of `stats`. All fields count as given, except `started` and
- *  `spreads`, which only the event has. The caller sets the gauges, which are 0 here. */
+/*  Fills the counters and latencies of `stats`. All fields count as given, except those that
+ *  only the event has. The caller sets the gauges, which are 0 here. */
 void statistics_report (const statistics_t *self, stats_t *stats);
 /*  Returns the first `count` histograms of requests, from the start of the process to the last
  *  interval's end. The caller owns the list's items. */

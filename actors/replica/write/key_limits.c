@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "core/bytes_map.h"
 #include "core/key/changes.h"
 #include "core/key/field_index.h"
 #include "core/key/key_expiry.h"
@@ -37,12 +38,10 @@ static size_t s_crowd (size_t limit, const object_t *before, const object_t *aft
     return crowd;
 }
 
-/*  Whether a put grows siblings that are at a limit. */
-static bool s_too_many (const settings_t *settings, const object_t *before, const object_t *after,
-                        const edit_list_t *edits)
+/*  Whether a put grows a key whose values together are at their limit. */
+static bool s_too_heavy (const settings_t *settings, const object_t *before, const object_t *after,
+                         const edit_list_t *edits)
 {
-    if (s_crowd (settings->siblings_count, before, after, edits) > 0)
-        return true;
     const edit_t *largest = NULL;
     for (size_t i = 0; i < edits->count; i++) {
         const edit_t *edit = &edits->items[i];
@@ -66,10 +65,27 @@ static bool s_too_wide (const object_t *before, const object_t *after, const edi
     return fields > LIMIT_FIELDS_COUNT && fields > object_fields (before, &max);
 }
 
+/*  Whether a reader would see several values of one field, or of the key itself. */
+static bool s_has_siblings (const object_t *object)
+{
+    const sibling_list_t *all = &object->siblings;
+    bytes_map_t firsts;
+    bool found = false;
+    bytes_map_init (&firsts, all->count);
+    for (size_t i = 0; i < all->count && !found; i++)
+        if (sibling_is (&all->items[i], KIND_VALUE)) {
+            uint32_t first = *bytes_map_add (&firsts, all->items[i].field, (uint32_t) i);
+            found = !bytes_equal (all->items[first].value, all->items[i].value);
+        }
+    bytes_map_clear (&firsts);
+    return found;
+}
+
 static status_t s_check (const settings_t *settings, const object_t *before, const object_t *after,
                          const edit_list_t *edits)
 {
-    if (s_too_many (settings, before, after, edits))
+    if (s_crowd (settings->siblings_count, before, after, edits) > 0 ||
+        s_too_heavy (settings, before, after, edits))
         return STATUS_TOO_MANY_SIBLINGS;
     return s_too_wide (before, after, edits) ? STATUS_TOO_LARGE : STATUS_OK;
 }
@@ -128,7 +144,7 @@ static edit_list_t s_edits (const minting_t *minting, edit_t *only)
     return mint->several ? minting->changes.edits : (edit_list_t){only, 1};
 }
 
-status_t key_limits_check (replica_t *self, minting_t *minting)
+status_t key_limits_check (replica_t *self, minting_t *minting, bool *key_full)
 {
     const mint_t *mint = minting->mint;
     if (!minting->changed || mint->remove)
@@ -143,6 +159,8 @@ status_t key_limits_check (replica_t *self, minting_t *minting)
         s_alive (&minting->local, minting->time_ms, &before);
         s_alive (&minting->result, minting->time_ms, &after);
         status = s_check (&self->settings, &before, &after, &edits);
+        *key_full =
+            s_too_heavy (&self->settings, &before, &after, &edits) && !s_has_siblings (&after);
         object_clear (&before);
         object_clear (&after);
     }

@@ -9,8 +9,9 @@
 #include "minting.h"
 
 /*  STATUS_OK, or the reason to refuse the mint's result. A key with many siblings first loses the
- *  fields that the next sweep would remove (expiry.h). */
-status_t key_limits_check (replica_t *self, minting_t *minting);
+ *  fields that the next sweep would remove (expiry.h). Sets `key_full` if the refusal is for
+ *  the bytes of a key without siblings, so that no merge would help. */
+status_t key_limits_check (replica_t *self, minting_t *minting, bool *key_full);
 
 /*  Counts an accepted write that grows its key near a limit, and logs one such key a minute. */
 void key_limits_warn (replica_t *self, const minting_t *minting, effects_t *effects);

@@ -49,6 +49,8 @@ static const config_table_row_t s_rows[] = {
     ROW ("cluster", "w", NUMBER, settings.w, .default_text = "2", .min = 1, .max = LIMIT_REPLICAS),
     ROW ("request", "timeout", NUMBER, settings.timeout_ms, .default_text = "1000", .unit = "ms",
          .min = 1, .max = LIMIT_TIMEOUT_MS),
+    ROW ("request", "slow", NUMBER, settings.slow_ms, .default_text = "100", .unit = "ms", .min = 1,
+         .max = LIMIT_TIMEOUT_MS),
     ROW ("store", "engine", CHOICE, engine, .default_text = "bdb", .choices = "bdb memory"),
     ROW ("store", "durability", CHOICE, settings.durability, .default_text = "batch",
          .choices = "batch periodic none"),

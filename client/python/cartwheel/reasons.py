@@ -11,6 +11,7 @@ STATUS_OF = {
     "put_id_used": "bad_request",
     "siblings_limit": "too_many_siblings",
     "oversized_write": "too_large",
+    "key_full": "too_many_siblings",
 }
 
 

@@ -30,7 +30,7 @@ Test (commit_queue, replies_leave_in_order_with_their_commit)
     for (uint64_t round = 1; round <= 300; round++) {
         for (uint64_t i = 0; i < round % 7; i++)
             s_add (&list, added++, false);
-        commit_queue_commit (&list, round);
+        commit_queue_commit (&list, round, 0);
         for (uint64_t i = 0; i < round % 5 && list.count > 0; i++) {
             cr_assert_eq (s_take (&list, &sequence), taken++);
             cr_assert_leq (sequence, round);
@@ -51,14 +51,14 @@ Test (commit_queue, a_commit_covers_what_was_queued_before_it_alone)
     s_add (&list, 1, false);
     s_add (&list, 2, true);
     cr_assert_eq (commit_queue_first (&list)->sequence, COMMIT_QUEUE_NOT_COMMITTED);
-    commit_queue_commit (&list, 5);
+    commit_queue_commit (&list, 5, 0);
     s_add (&list, 3, false);
     cr_assert_eq (commit_queue_first (&list)->sequence, 5);
     uint64_t sequence;
     s_take (&list, &sequence);
     s_take (&list, &sequence);
     cr_assert_eq (sequence, 5);
-    commit_queue_commit (&list, 6);
+    commit_queue_commit (&list, 6, 0);
     cr_assert_eq (commit_queue_first (&list)->sequence, 6);
     commit_queue_clear (&list);
     commit_queue_clear (&list);

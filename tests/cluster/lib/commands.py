@@ -9,7 +9,7 @@ PROGRAM = os.path.join(os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harn
 RUN_SECONDS = 180
 DONE, ABSENT, USAGE, REFUSED, LATE = range(5)
 COMMANDS = "get put add delete keys watch user secret inspect status ring plan join leave remove pause resume rate monitor " \
-           "timeline top hotkeys prefixes bench export import backup compact scrub web http keygen simulate tour ping shell " \
+           "timeline top hotkeys slow prefixes bench export import backup compact scrub web http keygen simulate tour ping shell " \
            "write expire persist ttl replicas redis spread create".split()
 
 

@@ -7,6 +7,7 @@ libtools_a_SOURCES += \
 	%D%/cmd_ping.c \
 	%D%/cmd_prefixes.c \
 	%D%/cmd_ring.c \
+	%D%/cmd_slow.c \
 	%D%/cmd_status.c \
 	%D%/cmd_timeline.c \
 	%D%/cmd_top.c \
@@ -26,6 +27,7 @@ libtools_a_SOURCES += \
 	%D%/settings_note.c %D%/settings_note.h \
 	%D%/shard_note.c %D%/shard_note.h \
 	%D%/shortage.h \
+	%D%/slow_list.c %D%/slow_list.h \
 	%D%/stream.c %D%/stream.h \
 	%D%/stream_set.c %D%/stream_set.h \
 	%D%/warnings.c %D%/warnings.h

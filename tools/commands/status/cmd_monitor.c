@@ -346,14 +346,15 @@ const command_t command_monitor = {
     .name = "monitor",
     .synopsis = "[TOPIC ...]",
     .summary = "Print events as they happen",
-    .help = "The topics are stats, member, peer, transfer, handoff, repair, store and log. Press "
-            "Ctrl-C to stop.\n\n"
-            "At a terminal, events are printed as short sentences, and bursts are summed up. "
-            "Statistics appear only if you name the topic stats. A pipe or a file gets one line "
-            "for each event, by default of all topics. With --json, each line is one JSON object.",
+    .help =
+        "The topics are stats, member, peer, transfer, handoff, repair, store, log and slow. Press "
+        "Ctrl-C to stop.\n\n"
+        "At a terminal, events are printed as short sentences, and bursts are summed up. "
+        "Statistics appear only if you name the topic stats. A pipe or a file gets one line "
+        "for each event, by default of all topics. With --json, each line is one JSON object.",
     .example = "  cartwheel monitor --all member log\n",
     .options = s_options,
-    .completions = "stats member peer transfer handoff repair store log",
+    .completions = "stats member peer transfer handoff repair store log slow",
     .completes_all = true,
     .max_arguments = MAX_TOPICS_COUNT,
     .json = true,

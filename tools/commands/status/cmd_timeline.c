@@ -220,12 +220,13 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     if (!event_topics (options))
         return COMMAND_USAGE;
     const char *since = options_text (options, "--since");
-    if (since && event_time (since, timestamp_now_ms (), &(uint64_t){0}) != 0) {
-        command_say ("--since must be an age such as 90s, 10m, 2h or 3d, or a time in UTC such as "
-                     "2026-01-31T08:15, not \"%s\"",
-                     since);
+    if (!event_since (options, &(uint64_t){0}))
         return COMMAND_USAGE;
-    }
+    for (size_t i = 0; i < options->count; i++)
+        if (!strcmp (options->arguments[i], "slow")) {
+            command_say ("the timeline keeps no slow requests; use `cartwheel slow`");
+            return COMMAND_USAGE;
+        }
     answer_t answer;
     command_exit_t result = command_ask (&answer, client, "status", NULL);
     if (result == COMMAND_DONE) {
@@ -245,9 +246,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 }
 
 static const option_t s_options[] = {
-    {"--since", "TIME",
-     .help = "show only events since TIME: an age such as 90s, 10m, 2h or 3d, or a time in UTC "
-             "such as 2026-01-31T08:15"},
+    {"--since", "TIME", .help = "show only events since TIME: " EVENT_TIME_HELP},
     {0},
 };
 
@@ -258,7 +257,8 @@ const command_t command_timeline = {
     .help = "Each node keeps its last few thousand events on disk, so you can review an incident "
             "afterwards. Times come from each node's own clock. Nodes that do not answer are "
             "reported on standard error.\n\n"
-            "The topics are those of `cartwheel monitor`. By default all but stats are shown, and "
+            "The topics are those of `cartwheel monitor`, except slow. By default all but stats "
+            "are shown, and "
             "related events are combined into one line.",
     .example = "  cartwheel timeline --since 10m member peer log\n",
     .options = s_options,

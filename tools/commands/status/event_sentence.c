@@ -62,6 +62,11 @@ char *event_sentence (json_t *event, bool was_down)
         return print_format ("the transfer of slots to %s has begun", event_field (event, "to"));
     if (!strcmp (topic, "store"))
         return print_format ("%s: %s", event_field (event, "event"), message);
+    if (!strcmp (topic, "slow") && json_object_get (event, "op"))
+        return print_format ("a slow %s took %ju ms. %s", event_field (event, "op"),
+                             (uintmax_t) event_number (event, "took") / 1000, message);
+    if (!strcmp (topic, "slow"))
+        return memory_string (message);
     if (strcmp (topic, "log") != 0)
         return s_unknown (event);
     return strcmp (level, "notice") ? print_format ("%s: %s", level, message)

@@ -14,7 +14,7 @@
 static bool s_is_topic (const char *word)
 {
     static const char *const topics[] = {"stats",  "member", "peer", "transfer", "handoff",
-                                         "repair", "store",  "log",  NULL};
+                                         "repair", "store",  "log",  "slow",     NULL};
     for (const char *const *topic = topics; *topic; topic++)
         if (!strcmp (*topic, word))
             return true;
@@ -27,7 +27,7 @@ bool event_topics (const options_t *options)
         if (s_is_topic (options->arguments[i]))
             continue;
         command_say ("unknown topic \"%s\"; the topics are stats, member, peer, transfer, handoff, "
-                     "repair, store and log",
+                     "repair, store, log and slow",
                      options->arguments[i]);
         return false;
     }
@@ -134,4 +134,14 @@ int event_time (const char *text, uint64_t now_ms, uint64_t *time_ms)
         return -1;
     *time_ms = read.time_ms;
     return 0;
+}
+
+bool event_since (const options_t *options, uint64_t *time_ms)
+{
+    const char *since = options_text (options, "--since");
+    *time_ms = 0;
+    if (since == NULL || event_time (since, timestamp_now_ms (), time_ms) == 0)
+        return true;
+    command_say ("--since must be " EVENT_TIME_HELP ", not \"%s\"", since);
+    return false;
 }

@@ -30,4 +30,11 @@ void event_print_short (json_t *event);
  *  A date alone, or an age such as "90s", will do. Returns -1 for any other text. */
 int event_time (const char *text, uint64_t now_ms, uint64_t *time_ms);
 
+/*  What event_time reads, for help texts. */
+#define EVENT_TIME_HELP \
+    "an age such as 90s, 10m, 2h or 3d, or a time in UTC such as 2026-01-31T08:15"
+/*  Reads --since by this machine's clock; without the option, the time is 0. Prints the error and
+ *  returns false if the value is no time. */
+bool event_since (const options_t *options, uint64_t *time_ms);
+
 #endif

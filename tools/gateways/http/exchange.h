@@ -101,7 +101,7 @@ void exchange_show_text (task_t *self);
 void exchange_add_header (exchange_t *self, const char *name, const char *value);
 
 /*  The message of a failure: `why`, which may be empty, and what to do. The caller frees it. */
-char *exchange_explain (cw_status_t status, const char *why, const cw_call_t *call,
+char *exchange_explain (cw_status_t status, reason_t reason, const char *why, const cw_call_t *call,
                         const cw_call_options_t *with);
 /*  The `why` of CW_UNAVAILABLE, for a get of all fields that is stale. */
 #define EXCHANGE_STALE "no owner of the key has answered, so fields may be missing"

@@ -105,13 +105,14 @@ const kept_event_t *event_feed_find (const event_feed_t *self, uint64_t number)
     return found;
 }
 
-/*  Whether the event is a figure or an intermediate step of a transfer. The page shows those as
- *  current state, not in the list of events. */
+/*  Whether the event is a figure, a slow request or an intermediate step of a transfer. The page
+ *  shows those as current state, not in the list of events. */
 static bool s_passing (bytes_t topic, bytes_t body)
 {
     transfer_event_t event;
     if (!bytes_equal (topic, bytes_text ("transfer")))
-        return bytes_equal (topic, bytes_text ("stats"));
+        return bytes_equal (topic, bytes_text ("stats")) ||
+               bytes_equal (topic, bytes_text ("slow"));
     return codec_decode (&transfer_event_schema, body, &event, NULL) == 0 &&
            !bytes_equal (event.phase, bytes_text ("done")) &&
            !bytes_equal (event.phase, bytes_text ("aborted"));
