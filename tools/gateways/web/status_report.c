@@ -312,7 +312,7 @@ json_t *report_history (const poller_t *poller, history_span_t span)
                                  history_table_latest (&poller->histories, name, now_ms));
         free (name);
     }
-    return json_pack ("{s:I,s:I,s:o,s:o}", "step", step_ms, "age", (json_int_t) now_ms % step_ms,
-                      "nodes", history_table_json (&poller->histories, span, now_ms), "latest",
-                      latest);
+    return json_pack ("{s:I,s:I,s:o,s:o}", "step", step_ms, "age",
+                      (json_int_t) history_age_ms (span, now_ms), "nodes",
+                      history_table_json (&poller->histories, span, now_ms), "latest", latest);
 }

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "messages/memory.h"
 
@@ -12,10 +13,10 @@ struct history_node {
     history_t history;
 };
 
-/*  One point of a ring is the incomplete step, so one step less is shown. */
+/*  One point of a ring is for a step that has just begun, so one step less is shown. */
 static const struct {
     unsigned step_ms, count;
-} s_spans[HISTORY_SPANS_COUNT] = {{5000, 120}, {30000, 121}, {600000, HISTORY_STEPS_COUNT}};
+} s_spans[HISTORY_SPANS_COUNT] = {{5000, 121}, {30000, 121}, {600000, HISTORY_STEPS_COUNT}};
 
 static const char *const s_names[HISTORY_COUNT] = {"reads",    "writes",    "cpu",   "errors",
                                                    "read_p99", "write_p99", "hints", "memory"};
@@ -23,6 +24,17 @@ static const char *const s_names[HISTORY_COUNT] = {"reads",    "writes",    "cpu
 unsigned history_step_ms (history_span_t span)
 {
     return s_spans[span].step_ms;
+}
+
+/*  Returns the newest step that is shown. Within HISTORY_MINUTES' step, each node is polled. */
+static uint64_t s_last_step (history_span_t span, uint64_t now_ms)
+{
+    return (now_ms - MIN (now_ms, s_spans[HISTORY_MINUTES].step_ms)) / s_spans[span].step_ms;
+}
+
+int64_t history_age_ms (history_span_t span, uint64_t now_ms)
+{
+    return (int64_t) now_ms - (int64_t) ((s_last_step (span, now_ms) + 1) * s_spans[span].step_ms);
 }
 
 /*  Empties the points up to that of `now_ms`, and returns it. */
@@ -48,12 +60,12 @@ void history_add (history_t *self, uint64_t now_ms, history_series_t series, dou
     }
 }
 
-/*  Returns the figure of the step that is `back` steps before that of `now_ms`, or null. */
+/*  Returns the figure of the step that is `back` steps before the newest one, or null. */
 static json_t *s_figure (const history_t *self, history_span_t span, uint64_t now_ms,
                          history_series_t series, uint64_t back)
 {
     const history_ring_t *ring = &self->rings[span];
-    uint64_t count = s_spans[span].count, end = now_ms / s_spans[span].step_ms, step = end - back;
+    uint64_t count = s_spans[span].count, end = s_last_step (span, now_ms), step = end - back;
     const history_point_t *point = &ring->points[step % count];
     if (end < back || step > ring->step || step + count <= ring->step || !point->count[series])
         return json_null ();
@@ -65,7 +77,7 @@ json_t *history_json (const history_t *self, history_span_t span, uint64_t now_m
     json_t *json = json_object ();
     for (history_series_t series = 0; series < HISTORY_COUNT; series++) {
         json_t *values = json_array ();
-        for (uint64_t back = s_spans[span].count - 1; back > 0; back--)
+        for (uint64_t back = s_spans[span].count - 1; back-- > 0;)
             json_array_append_new (values, s_figure (self, span, now_ms, series, back));
         json_object_set_new (json, s_names[series], values);
     }
@@ -130,6 +142,6 @@ json_t *history_table_latest (const history_table_t *self, const char *name, uin
     json_t *json = json_object ();
     for (history_series_t series = 0; node && series < HISTORY_COUNT; series++)
         json_object_set_new (json, s_names[series],
-                             s_figure (&node->history, HISTORY_MINUTES, now_ms, series, 1));
+                             s_figure (&node->history, HISTORY_MINUTES, now_ms, series, 0));
     return json;
 }

@@ -51,7 +51,11 @@ unsigned history_step_ms (history_span_t span);
 /*  Adds a value to the step of `now_ms` in each span. */
 void history_add (history_t *self, uint64_t now_ms, history_series_t series, double value);
 
-/*  A map of arrays that end with the last complete step before `now_ms`. Gaps are null. */
+/*  Returns the time since the last step of history_json ended. It is negative while that lasts. */
+int64_t history_age_ms (history_span_t span, uint64_t now_ms);
+
+/*  A map of arrays that cover the span up to 5 s before `now_ms`. So the last step of an hour or a
+ *  day is usually incomplete. Gaps are null. */
 json_t *history_json (const history_t *self, history_span_t span, uint64_t now_ms);
 
 /*  Returns the history to which the named node's figures of `now_ms` are added. In a full table, a

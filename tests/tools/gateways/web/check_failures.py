@@ -149,10 +149,19 @@ class Present(BrowserCase):
         self.assertGreaterEqual(len(removed), 7)
         do(("waitForSelector", WRITES + "path:nth-child(3)", {"state": "attached"}), picture="day",
            then={WRITES + "strong": "200", WRITES + ".most": "100 per nodeall nodes, now"})
+        skip(601 - self.web.json("/api/history?span=day")["age"] % 600000 // 1000 + 120)
+        poll()
+        for span, last in ("Day", "24 h ago"), ("Hour", "1 h ago"), ("Minutes", ""):  # Each ends with the figures of now.
+            do("#spans >> text=" + span, ("focus", WRITES + ".plot"), then={WRITES + ".times": last, WRITES + ".tip b:last-child": "200"})
+        for _ in range(3):
+            skip(200)
+            poll()
+        do(then={"#charts-title": "Last 10 minutes", WRITES + ".tip b:last-child": "200"})
+        do("#spans >> text=Day")
         for node in cluster.nodes:
             node.silent = True
-        skip(601 - self.web.json("/api/history?span=day")["age"] // 1000 + 420)
-        do(then={WRITES + "strong": "–", WRITES + ".times": "24 h ago7 min ago"})
+        skip(420)
+        do(then={WRITES + "strong": "–", WRITES + ".times": "24 h agonow"})
         skip(25 * 3600)  # The span has one more step than a day.
         self.assertEqual(self.web.json("/api/history?span=day")["nodes"], {})
 

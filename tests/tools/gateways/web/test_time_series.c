@@ -11,15 +11,10 @@ Test (time_series, a_step_has_the_mean_the_sum_or_the_largest)
         const char *name, *wanted;
     } cases[] = {
         {4999, "reads", "[...,null,null]"}, /* the step is not complete */
-        {5000, "reads", "[null,...,null,20]"},
-        {5000, "writes", "[...,20]"},
-        {5000, "errors", "[...,60]"},
-        {5000, "read_p99", "[...,30]"},
-        {5000, "write_p99", "[...,30]"},
-        {5000, "hints", "[...,30]"},
-        {10000, "reads", "[...,null,20,null]"},
-        {595000, "reads", "[20,null,...]"},
-        {600000, "reads", "[null,null,...,null]"},
+        {5000, "reads", "[null,...,null,20]"},  {5000, "writes", "[...,20]"},
+        {5000, "errors", "[...,60]"},           {5000, "read_p99", "[...,30]"},
+        {5000, "write_p99", "[...,30]"},        {5000, "hints", "[...,30]"},
+        {10000, "reads", "[...,null,20,null]"}, {600000, "reads", "[20,null,...]"},
         {605000, "reads", "[null,...,null]"},
     };
     static const double values[] = {10, 30, 20};
@@ -64,6 +59,7 @@ Test (time_series, an_hour_and_a_day_keep_a_peak_until_they_have_passed)
         const char *wanted;
     } cases[] = {
         {HISTORY_HOUR, 1, "[null,...,null,900,null]"},
+        {HISTORY_DAY, 1, "[null,...,null,900]"}, /* the step is not complete */
         {HISTORY_HOUR, 60, "[900,null,...,null]"},
         {HISTORY_HOUR, 61, "[null,null,...,null]"},
         {HISTORY_DAY, 10, "[null,...,null,900]"},
