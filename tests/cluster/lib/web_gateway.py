@@ -37,11 +37,12 @@ class Web:
         self.port = port or free_port()
         arguments = [word for node in nodes for word in ("--node", node.client_endpoint)]
         self.process = start("web", "--listen", "%s:%d" % (self.host, self.port), *arguments, *more, **options)
+        self.url = "%s://%s:%d/" % ("https" if "--tls-key" in more else "http", self.host, self.port)
         self.said = self.process.stderr.readline().decode()
         self.may_say = None  # Later lines of its log must have these bytes.
 
     def __enter__(self):
-        assert "http://%s:%d/" % (self.host, self.port) in self.said, self.said
+        assert self.url in self.said, self.said
         return self
 
     def __exit__(self, kind, error, trace):

@@ -1,6 +1,7 @@
 ##  Makefile.inc - `cartwheel web`
 
 libtools_a_SOURCES += \
+	%D%/checked_delete.c %D%/checked_delete.h \
 	%D%/cmd_web.c \
 	%D%/event_feed.c %D%/event_feed.h \
 	%D%/feed.c %D%/feed.h \
@@ -24,6 +25,7 @@ page_files = \
 	%D%/page/editor.js \
 	%D%/page/entry.js \
 	%D%/page/events.js \
+	%D%/page/focus.js \
 	%D%/page/format.js \
 	%D%/page/gateways.js \
 	%D%/page/health.js \

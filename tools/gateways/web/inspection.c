@@ -43,6 +43,8 @@ static json_t *s_replica (const replica_status_t *holding)
     json_object_set_new (replica, "tombstone", s_said (holding->tombstone));
     if (HAS (replica_status, holding, fields))
         json_object_set_new (replica, "fields", json_integer (holding->fields));
+    if (HAS (replica_status, holding, ends))
+        json_object_set_new (replica, "ends", json_integer ((json_int_t) holding->ends));
     if (HAS (replica_status, holding, key_ends))
         json_object_set_new (replica, "key_ends", json_integer ((json_int_t) holding->key_ends));
     free (node);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "checked_delete.h"
 #include "ttl_lookup.h"
 #include "members.h"
 #include "tools/commands/status/prefix_sample.h"
@@ -131,7 +132,8 @@ static void s_hot_keys (exchange_t *exchange)
         return;
     replies_t replies = poller_replies (poller, ASK_STATS);
     key_ranking_t ranking = key_ranking_merge (&replies, KEY_RANKING_COUNT);
-    if (ranking.nodes > 0 || replies.count == 0) {
+    /* A node omits the list if the token may not see all keys, or refuses `stats` altogether. */
+    if (ranking.nodes > 0 || !poller_view_source (poller)) {
         json_t *json = key_ranking_json (&ranking);
         json_object_set_new (json, "nodes", json_integer ((json_int_t) replies.count));
         exchange_answer_json (exchange, MHD_HTTP_OK, json);
@@ -224,6 +226,12 @@ static void s_patch (exchange_t *exchange)
         patch_begin (exchange);
 }
 
+static void s_delete (exchange_t *exchange)
+{
+    if (s_admits (exchange, true) && s_has_key (exchange))
+        checked_delete_begin (exchange);
+}
+
 static void s_expiry (exchange_t *exchange)
 {
     if (s_admits (exchange, false) && s_has_key (exchange))
@@ -265,6 +273,7 @@ static const gateway_route_t s_routes[] = {
     {"/api/key", "DELETE", s_object, ON_DELETE | ON_NAMED},
     {"/api/key", "POST", s_add, ON_ADD | ON_NAMED},
     {"/api/key", "PATCH", s_patch, ON_PATCH | ON_NAMED},
+    {"/api/delete", "POST", s_delete, ON_PUT | ON_NAMED}, /* It has a field and a body too. */
     {"/api/expiry", "GET", s_expiry, ON_EXPIRY | ON_NAMED},
     {"/api/lifetime", "GET", s_lifetime, ON_EXPIRY | ON_NAMED},
     {"/api/ttl", "PUT", s_ttl, ON_EXPIRE | ON_NAMED},

@@ -11,6 +11,7 @@ unit_tests += %D%/unit
 EXTRA_DIST += \
 	%D%/alerts.yml \
 	%D%/browser.py \
+	%D%/check_access.py \
 	%D%/check_alerts.py \
 	%D%/check_editing.py \
 	%D%/check_failures.py \
@@ -40,7 +41,7 @@ web-browser/node_modules/playwright-core:
 
 # The same, and a browser looks at `cartwheel web`.
 suite.web = $(suite.alerts) && $(with_prometheus) $(srcdir)/%D%/test_web.py && $(MKDIR_P) web-pictures && \
-	for check in page editing failures; do \
+	for check in page editing access failures; do \
 	    CHROMIUM="$$(command -v chromium)" NODE_PATH='$(abs_builddir)/web-browser/node_modules' PICTURES='$(abs_builddir)/web-pictures' \
 	        $(watch) $(PYTHON3) $(srcdir)/%D%/check_$$check.py || exit; \
 	done && \

@@ -12,6 +12,27 @@ from cluster import ClusterCase
 from web_gateway import TOKEN, Web, token_file
 
 PICTURES = os.path.abspath(os.environ.get("PICTURES", "."))
+CLOSED = ("waitForSelector", "#editor", {"state": "hidden"})
+EDIT = "article >> text=Edit"
+
+
+def opened(name):
+    """Returns the steps that open a key."""
+    return [("fill", "#prefix", name), "#keys-open", ("waitForSelector", "#entry-note:has-text('Read at')"),
+            ("waitForFunction", "document.querySelector('#entry').dataset.key === %s" % json.dumps(name)),
+            ("waitForSelector", "#entry-note:has-text('Read at')")]
+
+
+def focused(selector):
+    """Returns the step that waits until this element has the focus."""
+    return "waitForFunction", "document.activeElement.matches(%s)" % json.dumps(selector)
+
+
+def in_sight(selector):
+    """Returns the step that waits until there are such elements, and the window shows all of each."""
+    return "waitForFunction", """(boxes => boxes.length && boxes.every(box => box.height && box.top >= 0 && box.left >= 0 &&
+        box.bottom <= innerHeight && box.right <= innerWidth))(
+        [...document.querySelectorAll(%s)].map(one => one.getBoundingClientRect()))""" % json.dumps(selector)
 
 
 class Browser:
@@ -54,7 +75,7 @@ class BrowserCase(ClusterCase):
 
     def browse(self, *nodes, **options):
         self.web = self.enterContext(Web(*nodes, **options))
-        self.browser = Browser("http://%s:%d/" % (self.web.host, self.web.port))
+        self.browser = Browser(self.web.url)
         self.addCleanup(self.browser.close)
         self.browser.look(until={"#health": "Healthy"})
         return self.browser.do

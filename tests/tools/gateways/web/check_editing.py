@@ -6,20 +6,16 @@ browser.py has the environment.
 import json
 
 import harness
-from browser import BrowserCase
-from commands import environment
-from secure import Secure, new_secret
-from web_gateway import TOKEN, token_file
+from browser import CLOSED, EDIT, BrowserCase, focused, in_sight, opened
+from redis_gateway import RedisGateway
 
-CLOSED = ("waitForSelector", "#editor", {"state": "hidden"})
-EDIT = "article >> text=Edit"
 # The page's next request with this method waits for release().
 HOLD = """{
     const {fetch} = window, {promise, resolve} = Promise.withResolvers();
     window.held = false;
     window.release = resolve;
     window.fetch = async (path, options) => {
-        if (path.startsWith('/api/key?') && (options.method ?? 'GET') === '%s') {
+        if (/^.api.(key|delete)[?]/.test(path) && (options.method ?? 'GET') === '%s') {
             Object.assign(window, {fetch, held: true});
             await Promise.race([promise, new Promise(stop => options.signal.onabort = stop)]);
         }
@@ -29,16 +25,23 @@ HOLD = """{
 }"""
 HELD = ("waitForFunction", "window.held")
 RELEASE = ("evaluate", "release()")
+# An application's increment comes just before each of the page's writes, so that no condition holds.
+BUSY = """{
+    const {fetch} = window;
+    window.fetch = async (path, options) => {
+        if (options.method)
+            await fetch('/api/key?key=%s&field=%s', {method: 'POST', headers: {Authorization: options.headers.get('Authorization')}});
+        return fetch(path, options);
+    };
+    window.confirm = text => window.question = text;
+    null;
+}"""
+LATER = "{ const {now} = Date; Date.now = () => now() + %d * 1000; null; }"  # shifts the browser's clock
+EXPIRE = "#entry-actions >> text=Expire"
 
 
 def hold(method):
     return "evaluate", HOLD % method
-
-
-def opened(name):
-    return [("fill", "#prefix", name), "#keys-open", ("waitForSelector", "#entry-note:has-text('Read at')"),
-            ("waitForFunction", "document.querySelector('#entry').dataset.key === %s" % json.dumps(name)),
-            ("waitForSelector", "#entry-note:has-text('Read at')")]
 
 
 class Editing(BrowserCase):
@@ -51,7 +54,7 @@ class Editing(BrowserCase):
         return self.client.op("get", key=key, times=True, **more)
 
     def replace(self, key, value, **more):
-        self.put(key, value, context=self.read(key).get("context", b""), **more)
+        self.put(key, value, context=self.read(key, fields=True).get("context", b""), **more)
 
     def delete(self, key):
         self.ok("delete", key=key, context=self.read(key, fields=True)["context"])
@@ -84,10 +87,10 @@ class Editing(BrowserCase):
         do(RELEASE, then={"#edit-siblings pre": "fourth"})
         do("#edit-save", CLOSED, then={"#entry pre": "draft"})
         self.replace(b"k", b"fifth")
-        do("text=Delete key", then={"#entry-note": "The key has changed", "#entry pre": "fifth"})
+        do("text=Delete key", then={"#entry-alert": "The key has changed", "#entry pre": "fifth"})
         do(hold("DELETE"), "text=Delete key", HELD)
         self.replace(b"k", b"sixth")
-        do(RELEASE, then={"#entry-note": "The key has changed", "#entry pre": "sixth"})
+        do(RELEASE, then={"#entry-alert": "The key has changed", "#entry pre": "sixth"})
         do("text=Delete key", then={"#entry-note": "This key has no value"})
 
     def test_a_counter_and_a_newer_value_are_not_overlooked(self):
@@ -99,9 +102,146 @@ class Editing(BrowserCase):
         self.assertEqual(self.read(b"views")["count"], 5)
         do("#edit-cancel", *opened("views"))
         self.ok("add", key=b"views", amount=1)
-        do("text=Delete key", then={"#entry-note": "The key has changed", ".count": "6"})
+        do("text=Delete key", then={"#entry-alert": "The key has changed", ".count": "6"})
         self.ok("add", key=b"views", amount=2)  # A busy key can still be deleted.
-        do("text=Delete key", then={"#entry-note": "The delete has left a newer value", ".count": "2"})
+        do("text=Delete key", then={"#entry-note": "This key has no value"})
+
+    def test_a_write_undoes_nothing_that_came_after_its_check(self):
+        do = self.begin()
+        redis = RedisGateway(self, [self.nodes[0]]).connect()
+        for key, command, left in ("ended", ["DEL"], None), ("demoted", ["SET", "guest"], b"guest"):
+            self.put(key.encode(), b"admin")
+            do(*opened(key), EDIT, ("fill", "#edit-value", "draft"), hold("PUT"), "#edit-save", HELD)
+            redis(command[0], key, *command[1:])
+            do(RELEASE, then={"#edit-note.bad": "The key has "})
+            self.assertEqual(redis("GET", key), left)
+            do("#edit-cancel", then={"#entry pre": "guest"} if left else {"#entry-note": "This key has no value"})
+
+    def test_each_new_value_field_or_replaced_increment_asks_again(self):
+        do = self.begin()
+        self.ok("add", key=b"k", field=b"hits", amount=1)
+        do(*opened("k"))
+        changes = (lambda: self.put(b"k", b"1", field=b"a"), lambda: self.replace(b"k", b"2", field=b"a"),
+                   lambda: self.ok("add", key=b"k", field=b"more", amount=1), lambda: self.put(b"k", b"own"))
+        for change in changes:
+            change()
+            before = self.read(b"k", fields=True)
+            do("text=Delete key", then={"#entry-alert": "The key has changed"})
+            self.assertEqual(self.read(b"k", fields=True)["fields"], before["fields"])
+        do("article:has-text('hits') >> text=Add", ("selectOption", "#edit-form", "text"), ("fill", "#edit-value", "0"))
+        for count in 2, 3:
+            self.ok("add", key=b"k", field=b"hits", amount=1)
+            do("#edit-save", ("waitForSelector", "#edit-note:has-text('The count is now %d')" % count))
+        self.ok("expire", key=b"k", ttl=600)
+        do("#edit-save", then={"#edit-note.bad": "The key has changed"})
+        do("#edit-save", CLOSED)
+        self.assertEqual(self.read(b"k", field=b"hits")["values"], [b"0"])
+
+    def test_a_busy_key_can_be_expired_added_to_and_deleted(self):
+        do = self.begin()
+        redis = RedisGateway(self, [self.nodes[0]]).connect()
+        redis("HSET", "stats", "hits", "10", "name", "shop")
+        for number in range(150):  # These are too many for an ETag.
+            redis("HINCRBY", "stats", "page%03d" % number, "1")
+        do(*opened("stats"), ("evaluate", BUSY % ("stats", "hits")))
+        redis("HINCRBY", "stats", "hits", "1")  # Readers get the sum from now on.
+        do(EXPIRE, ("fill", "#expire-ttl", "1h"), "#expire-save", then={"#expire-save": "Expire anyway"})
+        do("#expire-save", ("waitForSelector", "#entry-note:has-text('The key expires in')"))
+        self.assertAlmostEqual(redis("TTL", "stats"), 3600, delta=600)
+        do("article:has-text('page000') >> text=Add", ("fill", "#edit-amount", "5"), "#edit-save", CLOSED)
+        self.assertEqual(redis("HGET", "stats", "page000"), b"6")
+        do("article:has-text('shop') >> text=Edit", "#edit-save", then={"#edit-save": "Save anyway"})
+        do("#edit-save", then={"#edit-note.bad": "Nothing was written: the key changes faster"})
+        do("#edit-cancel", "article:has-text('shop') >> text=Delete", then={"#entry-alert": "The key has changed"})
+        do("article:has-text('shop') >> text=Delete", then={"#entry-note": "151 fields"})
+        do("text=Delete key", then={"#entry-alert": "The key has changed"})
+        self.assertNotIn("increments", self.browser.evaluate("question"))
+        do(hold("POST"), "text=Delete key", HELD)  # The page has given up its condition.
+        redis("HSET", "stats", "page007", "unseen")
+        do(RELEASE, then={"#entry-alert": "The key has changed"})
+        self.assertEqual((redis("HLEN", "stats"), redis("HGET", "stats", "page007")), (151, b"unseen"))
+        do("text=Delete key", then={"#entry-note": "This key has no value"})
+        self.assertIn("Later increments go too", self.browser.evaluate("question"))
+        self.assertEqual(redis("EXISTS", "stats"), 0)
+
+    def test_without_a_majority_a_command_is_named(self):
+        cluster = self.new_cluster(3, r=1, w=1).start()
+        self.client = self.client_of(cluster[0])
+        self.put(b"k", b"old", w=3)
+        do = self.unlock(cluster[0], "keys")
+        cluster.kill(cluster.nodes[1:])
+        for node in cluster.nodes[1:]:
+            cluster.wait_down(node)
+        refusal = "%s:has-text('without a majority'):has-text('cartwheel %s')"
+        do(*opened("k"), EDIT, ("fill", "#edit-value", "new"), "#edit-save", ("waitForSelector", refusal % ("#edit-note", "put")),
+           "#edit-cancel", "text=Delete key", ("waitForSelector", refusal % ("#entry-alert", "delete")),
+           "#keys-new", ("fill", "#edit-key", "other"), "#edit-save", ("waitForSelector", refusal % ("#edit-note", "put")))
+        self.assertEqual((self.read(b"k")["values"], self.read(b"other")["status"]), ([b"old"], "not_found"))
+
+    def test_a_held_enter_and_a_double_click_act_once(self):
+        do = self.begin()
+        self.put(b"k", b"first", ttl=9000)
+        do(*opened("k"), EDIT, ("fill", "#edit-value", "draft"), ("focus", "#edit-save"))
+        self.replace(b"k", b"second", ttl=9000)
+        do(("down", "Enter"), then={"#edit-save": "Save anyway"})
+        do(("down", "Enter"), ("down", "Enter"), ("up", "Enter"), then={"#edit-note.bad": "The key has changed"})
+        do(("press", "#edit-save", "Escape"), then={"#entry pre": "second"})
+        for delay in 0, 150:  # The second click comes before the reply, or after it.
+            self.ok("expire", key=b"k", ttl=9000)
+            seen = do(*opened("k"), ("dblclick", "text=Persist", {"delay": delay}), then={"#entry-note": "Read at"},
+                      texts=["#entry-alert", "dialog[open]"])
+            self.assertEqual((seen, self.read(b"k")["values"]), ({"#entry-alert": [""], "dialog[open]": []}, [b"second"]))
+
+    def test_a_refusal_and_its_field_stay_in_sight(self):
+        do = self.begin()
+        self.ok("write", key=b"hash", changes=[{"op": "put", "field": b"f%03d" % number, "value": b"v"} for number in range(250)])
+        do(*opened("hash"), "#entry-more", "#entry-more", then={"#entry-shown": "250 of 250"})
+        self.replace(b"hash", b"new", field=b"f220")
+        field = "[data-field=f220]"
+        do(field + " >> text=Delete", ("waitForSelector", field + " pre:has-text('new')"), in_sight("#entry-alert"), in_sight(field),
+           focused(field), then={"#entry-alert": "The key has changed"})
+        do(field + " >> text=Edit", ("fill", "#edit-value", "mine"), "#edit-save", ("waitForSelector", field + " pre:has-text('mine')"),
+           in_sight(field), focused(field))
+        do(field + " >> text=Delete", focused("[data-field=f221]"), in_sight("[data-field=f221]"), then={"#entry-shown": "249 of 249"})
+
+    def test_a_count_of_zero_and_an_emptied_page(self):
+        do = self.begin()
+        do("#keys-new", ("fill", "#edit-key", "views"), ("selectOption", "#edit-form", "count"), ("fill", "#edit-amount", "0"), "#edit-save",
+           then={"#edit-note.bad": "Adding 0 stores nothing"})
+        for number in range(51):
+            self.put(b"%d" % number, b"v")
+        do("#edit-cancel", "#prefix-form .primary", "#keys-next", then={"#keys-note": "Page 2: 1 key"})
+        do("#key-list a", "text=Delete key", then={"#keys-note": "50 keys"})
+
+    def test_a_lifetime_that_a_field_cuts_short_is_told(self):
+        do = self.begin()
+        self.put(b"k", b"v", field=b"f", ttl=600)
+        do(*opened("k"), EXPIRE, ("fill", "#expire-ttl", "7d"), "#expire-save", then={"#entry-alert": "The fields keep their own time"})
+        date = self.browser.evaluate("document.querySelector('#entry .badge').title")
+        do("#entry-actions >> text=Replicas", ("waitForSelector", "#key-rows:has-text('until %s')" % date))
+        self.put(b"own", b"v", ttl=600)  # The key's expiry time replaces that of its own value.
+        do("#keys-tab", *opened("own"), EXPIRE, ("fill", "#expire-ttl", "7d"), "#expire-save", then={"#entry .badge": "expires in 7 days"})
+        date = self.browser.evaluate("document.querySelector('#entry .badge').title")
+        do("#entry-actions >> text=Replicas", ("waitForSelector", "#key-rows:has-text('until %s')" % date))
+
+    def test_an_expired_field_does_not_cut_a_lifetime_short(self):
+        do = self.begin()
+        for key, typed, wanted in (b"long", "7d", 7 * 86400000), (b"lasting", "", None):
+            self.put(key, b"own")
+            self.put(key, b"x", field=b"f", ttl=1)
+            self.ok("expire", key=key, ttl=3600)
+            harness.wait_for(lambda key=key: self.read(key, field=b"f")["status"] == "not_found", "the field to expire")
+            do(*opened(key.decode()), EDIT, ("fill", "#edit-ttl", typed), "#edit-save", CLOSED)
+            self.assertAlmostEqual(self.ok("ttl", key=key).get("ttl_ms"), wanted, delta=600000)
+
+    def test_dates_follow_the_cluster(self):
+        do = self.begin()
+        self.put(b"k", b"v", ttl=9000)
+        dates = "new Date(%d).toLocaleString('en-GB', {dateStyle: 'medium', timeStyle: 'medium'})"
+        date = self.browser.evaluate(dates % self.ok("ttl", key=b"k")["ends"])
+        do(("evaluate", LATER % 86400), *opened("k"), ("waitForSelector", "#entry-note:has-text('expires in 2 h, on %s')" % date))
+        do(("evaluate", LATER % (-3 * 86400)), "#entry-actions >> text=Replicas",
+           ("waitForFunction", "import('/format.js').then(({now}) => Math.abs(now() - new Date()) < 10000)"))
 
     def test_cancel_stops_a_slow_save(self):
         do = self.begin()
@@ -112,7 +252,7 @@ class Editing(BrowserCase):
                "#keys-new", ("fill", "#edit-key", method), RELEASE, "#edit-save", CLOSED, then={"#entry-title": method})
             self.assertEqual(self.read(b"k")["values"], [b"old"])
             do(*opened("k"))
-        do(EDIT, hold("PUT"), "#edit-save", HELD, "#edit-cancel", then={"#entry-note.bad": "The change had already been sent"})
+        do(EDIT, hold("PUT"), "#edit-save", HELD, "#edit-cancel", then={"#entry-alert": "The change had already been sent"})
 
     def test_the_lifetime_that_is_shown_is_stored(self):
         do = self.begin()
@@ -137,10 +277,11 @@ class Editing(BrowserCase):
     def test_a_lifetime_counts_down(self):
         do = self.begin()
         self.put(b"k", b"v", ttl=600)
-        later = "{ const {now} = Date; Date.now = () => now() + %d * 1000; null; }"
-        do(*opened("k"), ("evaluate", later % 270), then={"#entry .badge": "expires in 5 min"})
-        do(EDIT, ("evaluate", later % 240), ("waitForFunction", "parseInt(document.querySelector('#edit-ttl').value) < 100"))
-        do("#edit-cancel", ("evaluate", later % 100), then={"#entry .badge": "has expired", "#entry-note": "The key has expired"})
+        # The page must not learn the cluster's time again.
+        freeze = "{ const {fetch} = window; window.fetch = (path, more) => path === '/api/status' ? new Promise(() => window.frozen = true) : fetch(path, more); null; }"
+        do(*opened("k"), ("evaluate", freeze), ("waitForFunction", "window.frozen"), ("evaluate", LATER % 270), then={"#entry .badge": "expires in 5 min"})
+        do(EDIT, ("evaluate", LATER % 240), ("waitForFunction", "parseInt(document.querySelector('#edit-ttl').value) < 100"))
+        do("#edit-cancel", ("evaluate", LATER % 100), then={"#entry .badge": "has expired", "#entry-note": "The key has expired"})
         do(EDIT, "#edit-save", then={"#edit-note.bad": "The value has expired"})
 
     def test_names_are_shown_by_one_rule(self):
@@ -205,27 +346,6 @@ class Editing(BrowserCase):
             do(*opened(key.decode()), EDIT, "#edit-save", CLOSED)
             after = self.read(key)
             self.assertTrue(after["values"] == before["values"] and after["times"] != before["times"], key)
-
-
-class Rights(BrowserCase):
-    def test_a_missing_password_and_option_are_named(self):
-        do = self.browse(self.new_cluster(1).start()[0], more=("--token", token_file(self)))
-        do(".stranger a:has-text('Unlock this page')", ("fill", "#token", TOKEN), "#token-form button",
-           ("waitForSelector", "#keys-view .spectator:has-text('--operate')"), picture="read-only")
-
-    def test_a_missing_right_is_named(self):
-        cluster = self.enterContext(Secure(1, n=1, r=1, w=1))
-        cluster.give(new_secret())
-        cluster.up()
-        do = self.browse(cluster[0], more=("--token", token_file(self)),
-                         env=environment(CARTWHEEL_TOKEN=cluster.must("user", "add", "watcher", "--monitor")))
-        do("#keys-tab", ("fill", "#token", TOKEN), "#token-form button", *opened("k")[:2])
-        seen = do(("waitForSelector", "#entry-note.bad"), ("waitForSelector", "#keys-note.bad"), texts=["#entry-note", "#keys-note"])
-        seen |= do("#cluster-tab", "#prefixes-start", ("fill", "#key", "k"), "#key-form button", picture="no-rights",
-                   then={"#busiest": "Not known: the token", "#prefixes-note.bad": "", "#key-note.bad": "", "#users-note": "The users cannot"},
-                   texts=["#busiest", "#largest", "#prefixes-note", "#key-note", "#users-note"])
-        for selector, [text] in seen.items():
-            self.assertRegex(text, "token|user watcher", selector)
 
 
 if __name__ == "__main__":

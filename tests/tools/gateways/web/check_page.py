@@ -145,20 +145,24 @@ class Page(harness.Case):
 
 
 class Picture(harness.Case):
-    """Takes page.png, the picture for docs/: four nodes under load, of which one has been killed."""
+    """Takes page.png, the picture for docs/: four secure nodes under load, of which one has been killed."""
     options = None
 
     def test_picture(self):
-        cluster = Cluster(4, interval=1000, settings={"cluster/name": "shop", "cluster/partitions": 64})
-        self.addCleanup(cluster.close)
+        cluster = self.enterContext(Secure(4, interval=1000, settings={"cluster/name": "shop", "cluster/partitions": 64}))
+        cluster.give(new_secret())
+        cluster.up()
+        shop, backup, monitor = ({"CARTWHEEL_TOKEN": cluster.must("user", "add", *user)}
+                                 for user in (["shop"], ["backup", "--read-only"], ["dashboard", "--monitor"]))
         for node, rate in zip(cluster.nodes, ("400", "300", "200", "100")):
             load = start("bench", "--node", node.client_endpoint, "--clients", "2", "--keys", "500", "--rate", rate,
-                         "--seconds", "3600", stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+                         "--seconds", "3600", stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env=environment(**shop))
             self.addCleanup(load.wait)
             self.addCleanup(load.kill)
-        harness.wait_for(lambda: all(ask(node, 30, op="stats")["gets"] for node in cluster.nodes), "the keys to be written", 120)
-        self.enterContext(Follower(cluster[:1], "--label", "shop")).catch_up()
-        web = self.enterContext(Web(*cluster.nodes))
+        with Web(*cluster.nodes, env=environment(**monitor)) as web:  # The charts of the picture begin later.
+            harness.wait_for(lambda: all(node.get("reads") for node in web.status()["nodes"]), "the keys to be written", 120)
+        self.enterContext(Follower(cluster[:1], "--label", "shop", environment=backup)).catch_up()
+        web = self.enterContext(Web(*cluster.nodes, env=environment(**monitor)))
         browser = Browser("http://%s:%d/" % (web.host, web.port))
         self.addCleanup(browser.close)
 
@@ -168,9 +172,9 @@ class Picture(harness.Case):
         wait_steps(6)
         cluster[1].kill()
         wait_steps(11)
-        browser.look(until={"#health": "Degraded node2 is down. One more failure", "#plots strong": ""})
+        browser.look(until={"#health": "Degraded node2 is down. One more failure", "#plots strong": "", "#security": "secure"})
         browser.do(["evaluate", SERVICE_FOLDER], ["waitForSelector", "#backups:has-text('/var/lib')"],
-                   ["setViewportSize", {"width": 1280, "height": 1040}], ["screenshot", {"path": os.path.join(PICTURES, "page.png")}])
+                   ["setViewportSize", {"width": 1280, "height": 1085}], ["screenshot", {"path": os.path.join(PICTURES, "page.png")}])
 
 
 class Operating(BrowserCase):
@@ -215,7 +219,7 @@ class Operating(BrowserCase):
         self.assertEqual(fields(), {b"views": 2 ** 53 - 2})
         do("text=Delete key", then={"#entry-note": "This key has no value"})
         do("#keys-new", ("fill", "#edit-key", "cart/1"), ("fill", "#edit-value", "new"),
-           "#edit-save", then={"#edit-note": "the key already has a value"})
+           "#edit-save", then={"#edit-note": "The key already has a value"})
         do(("fill", "#edit-key", r"\xff?"), "#edit-save", closed)
         self.assertEqual(self.get(b"\xff?")["values"], [b"new"])
         self.put(b"a/b #1 50% \xc3\xbc", b"linked")
@@ -301,7 +305,7 @@ class Operating(BrowserCase):
         def change(*steps):
             """The steps make one conditional write."""
             revision = state()["revision"]
-            do(*steps, ("waitForSelector", "#entry-note:not(:has-text('revision %d,')):has-text('revision')" % revision))
+            do(*steps, ("waitForSelector", "#entry-note:not(:has-text('revision %d.')):has-text('revision')" % revision))
             self.assertGreater(state()["revision"], revision)
             return state()
 

@@ -73,7 +73,8 @@ async function look (browser, pages, wish)
 {
     if (!wish.again) {
         await pages.pop()?.close();
-        const page = await browser.newPage({viewport: {width: 1280, height: 900}, colorScheme: wish.scheme || 'light'});
+        const page = await browser.newPage({viewport: {width: 1280, height: 900}, colorScheme: wish.scheme || 'light',
+            ignoreHTTPSErrors: true});
         page.errors = [];
         page.setDefaultTimeout(PATIENCE_MS);
         page.on('dialog', dialog => dialog.accept());
@@ -94,7 +95,8 @@ async function look (browser, pages, wish)
     }
     const results = [];
     for (const [method, ...rest] of wish.steps || []) {
-        const result = method === 'waitForFunction' ? await holds(page, ...rest) : await page[method](...rest);
+        const result = method === 'waitForFunction' ? await holds(page, ...rest) :
+            await (page[method] ? page : page.keyboard)[method](...rest);
         if (method === 'evaluate')
             results.push(result);
     }

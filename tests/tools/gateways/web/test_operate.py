@@ -22,7 +22,7 @@ BEARER = {"Authorization": "Bearer " + TOKEN}
 READS = [("GET", "/api/" + path) for path in ("access", "keys", "key?key=k", "expiry?key=k", "lifetime?key=k")]
 CHANGES = [("PUT", "/api/key?key=k"), ("DELETE", "/api/key?key=k"), ("POST", "/api/key?key=k"),
            ("PATCH", "/api/key?key=k"), ("PUT", "/api/ttl?key=k&ttl=1"), ("DELETE", "/api/ttl?key=k"),
-           ("POST", "/api/plan"), ("POST", "/api/members")]
+           ("POST", "/api/delete?key=k"), ("POST", "/api/plan"), ("POST", "/api/members")]
 SECONDS = 60
 NO_NETWORK = "the test has no network of its own"
 

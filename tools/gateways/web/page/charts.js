@@ -2,7 +2,7 @@
  *  arrow keys show each node's figure at one time. A line is one node. The bold figure is of all
  *  nodes, and of the last seconds whatever the span. */
 import {$, assign, button, draw, make, paint, tag} from './dom.js';
-import {clock, known, latency, size, span, whole} from './format.js';
+import {clock, known, latency, now, size, span, whole} from './format.js';
 import {ask} from './request.js';
 
 /**
@@ -31,7 +31,7 @@ const TIP_NODES = 12; // with the highest figures
 
 /** @type {Samples} */
 let history = {step: 1000, age: 0, nodes: {}, latest: {}};
-let ended = 0; // when its last step ended
+let ended = 0; // when its last step ends, by the browser's clock
 let chosen = SPANS[0];
 let shown = chosen; // the span of `history`
 /** @type {string | null} */
@@ -118,8 +118,9 @@ class Chart {
         const rows = this.rows.map(({name, values}) => ({name, value: values[index]}));
         const listed = rows.length <= TIP_NODES ? rows
             : rows.toSorted((a, b) => (b.value ?? -1) - (a.value ?? -1)).slice(0, TIP_NODES);
+        const ago = Date.now() - ended + (this.last - index + 1) * history.step;
         this.tip.replaceChildren(
-            make('time', {}, clock(ended - (this.last - index + 1) * history.step)),
+            make('time', {}, clock(now() - ago)),
             ...listed.flatMap(row => [tag(row.name), make('b', {}, this.figure([row.value]))]));
         if (rows.length > 1)
             this.tip.append(make('span', {}, this.measure.word),
@@ -135,20 +136,21 @@ class Chart {
             .map(([name, node]) => ({name, values: node[this.series].slice(-steps)}));
         const values = this.rows.flatMap(row => row.values).filter(known);
         const most = ceiling(Math.max(0, ...values));
-        const now = this.figure(chosenNodes(history.latest).map(([, node]) => node[this.series]));
+        const latest =
+            this.figure(chosenNodes(history.latest).map(([, node]) => node[this.series]));
         const age = Math.round((Date.now() - ended) / 1000);
         const title = this.series === 'errors' ? `${this.title} in ${span(history.step / 1000)}`
             : this.title;
         this.caption.textContent = title;
-        this.now.textContent = now;
-        this.now.classList.toggle('bad', this.series === 'errors' && /[1-9]/.test(now));
+        this.now.textContent = latest;
+        this.now.classList.toggle('bad', this.series === 'errors' && /[1-9]/.test(latest));
         this.most.textContent = values.length ? `${this.measure.unit(most)} per node` : '';
         this.scope.textContent = `${only ?? this.measure.word}, ` +
             (this.series === 'errors' ? `last ${LATEST_S} s` : 'now');
         this.end.textContent = age <= 2 * LATEST_S ? 'now' : `${span(age)} ago`;
         this.ago.textContent = `${minutes < 60 ? `${minutes} min` : `${minutes / 60} h`} ago`;
         assign(this.svg, {viewBox: `0 0 ${this.last} 100`,
-            'aria-label': `${title}: ${now} (${this.scope.textContent}); ` +
+            'aria-label': `${title}: ${latest} (${this.scope.textContent}); ` +
                 `at most ${this.measure.unit(most)} per node`});
         this.svg.replaceChildren(...this.rows.map(row =>
             paint(draw('path', {d: line(row.values, most)}), row.name)));

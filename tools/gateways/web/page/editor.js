@@ -8,7 +8,7 @@ import {until} from './format.js';
 import {chosenTtl, offerTtl, readTtl, resetTtl} from './lifetime.js';
 import {hasMembers, inDatabase, itemOf, memberField, placeOf, readScore, spell, typeOf, typesOf}
     from './redis.js';
-import {add, Changed, expire, fieldOf, read, taken, write} from './store.js';
+import {add, Changed, expire, fieldOf, readDecided, taken, write} from './store.js';
 import {asJson, showValues} from './value.js';
 
 /** @import {Entry, Field, Value} from './store.js' */
@@ -27,8 +27,9 @@ let database = null;
 /** The type of the key, if a member is edited. @type {'set' | 'sorted set' | null} */
 let members = null;
 let opening = new AbortController(); // of the open dialog, whose Cancel aborts it
-/** @type {(key: string) => void} */
-let saved = () => {};
+let tried = false; // whether the open dialog has sent anything
+/** @type {(key: string, saved: boolean) => void} */
+let done = () => {};
 
 /** A text area changes line ends, so a carriage return needs hex. @param {Bytes} bytes */
 const editable = bytes => bytes.includes(13) ? null : toText(bytes);
@@ -74,11 +75,12 @@ function showReplaced (entry, field)
     $('edit-count-warning').hidden = (field?.count ?? null) === null;
 }
 
-/** @param {HTMLDialogElement} which @param {Entry | null} entry @param {typeof saved} then */
+/** @param {HTMLDialogElement} which @param {Entry | null} entry @param {typeof done} then */
 function open (which, entry, then)
 {
     shown = entry;
-    saved = then;
+    done = then;
+    tried = false;
     opening = new AbortController();
     which.showModal();
 }
@@ -107,7 +109,7 @@ function arrange (entry, field)
 /**
  * @param {Entry | null} entry null: a new key
  * @param {Field | null} field null: a new one
- * @param {(key: string) => unknown} then is called after the write
+ * @param {typeof done} then is called after a write, and after a Cancel that follows an attempt
  * @param {number | null} within the database of a new key
  */
 export function edit (entry, field, then, within = null)
@@ -167,6 +169,8 @@ function guardType (entry, field)
 function draft (field, signal)
 {
     const fresh = edited === null, amount = input('edit-amount').value;
+    if (form === 'count' && !BigInt(amount))
+        throw new Error('Adding 0 stores nothing. A count begins at 0 without being created.');
     if (form === 'count')
         return entry => fresh && fieldOf(entry, field) ? Promise.reject(taken(field))
             : add(entry, field, amount, signal);
@@ -203,24 +207,29 @@ function ask ({entry, message}, name)
  */
 function onSave (which, id, action)
 {
-    which.addEventListener('cancel', () => opening.abort());
-    $(`${id}-cancel`).addEventListener('click', () => {
+    function cancel ()
+    {
         opening.abort();
         which.close();
-    });
+        if (tried && shown)
+            done(shown.key, false);
+    }
+    which.addEventListener('cancel', cancel);
+    $(`${id}-cancel`).addEventListener('click', cancel);
     // The second half of a double click must not answer a question that the first has raised.
     $(`${id}-save`).addEventListener('click', event => event.detail > 1 && event.preventDefault());
     onSubmit(id, `${id}-note`, async () => {
         const {signal} = opening;
+        tried = true;
         try {
             const key = await action(signal);
             which.close();
-            saved(key);
+            done(key, true);
         } catch (error) {
             if (!signal.aborted)
                 throw error;
             if (error !== signal.reason)
-                say('entry-note', error);
+                say('entry-alert', error);
         }
     });
 }
@@ -230,7 +239,7 @@ onSave(dialog, 'edit', async signal => {
     const key = shown?.key ?? respell(database === null ? name : inDatabase(database, name));
     const field = edited ?? respell(members ? memberField(members, item) : item);
     const store = draft(field, signal);
-    const entry = shown ?? await read(key, signal);
+    const entry = shown ?? await readDecided(key, form === 'count' ? 'add' : 'put', signal);
     guardType(entry, field);
     if (!shown && entry.fields.length && !fieldOf(entry, field))
         throw new Error('The key already exists. Open it to add to it.');
@@ -240,7 +249,7 @@ onSave(dialog, 'edit', async signal => {
     return key;
 });
 
-/** @param {Entry} entry @param {(key: string) => unknown} then is called after the change */
+/** @param {Entry} entry @param {typeof done} then as in `edit` */
 export function editEnd (entry, then)
 {
     input('expire-key').value = spell(entry.key);

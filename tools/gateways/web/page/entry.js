@@ -3,19 +3,26 @@
 import {fromText, respell} from './bytes.js';
 import {$, button, input, make, say} from './dom.js';
 import {edit, editEnd} from './editor.js';
-import {clock, count, date, whole} from './format.js';
+import {focusOn} from './focus.js';
+import {clock, count, date, learnClock, now, whole} from './format.js';
 import {countdown} from './lifetime.js';
 import {hasMembers, isBare, itemOf, label, namesakes, placeOf, scoreOf, spell, sumOf, typeOf,
     typesOf} from './redis.js';
-import {Changed, fieldOf, persist, read, remove} from './store.js';
+import {Changed, expire, fieldOf, read, remove, takesIncrements} from './store.js';
 import {showValues} from './value.js';
 
 /** @import {Entry, Field} from './store.js' */
 /** @import {Type} from './redis.js' */
 
+/** Returns a warning about a key that has just been changed, or nothing.
+ *  @typedef {(after: Entry) => string} Check */
+
 const PAGE_FIELDS = 100;
 
 let turn = 0; // of the last read: an earlier one may be answered later
+let most = PAGE_FIELDS; // of the open key's fields that are shown
+/** The field that the user has last worked on. @type {string | null} */
+let worked = null;
 
 const invitation = $('entry-note').textContent;
 
@@ -34,58 +41,86 @@ export function linkedKey ()
     }
 }
 
-/** Opens a key by way of the address, so that the browser's Back works. @param {string} key */
-export function goToKey (key)
+/** Opens a key by way of the address, so that the browser's Back works.
+ *  @param {string} key @param {Check} [check] */
+export function goToKey (key, check)
 {
     if (respell(key) === linkedKey())
-        openKey(key);
+        openKey(key, check);
     else
         location.hash = keyLink(key);
 }
 
-/** Empties the section, and returns the new turn. @param {string} key none: no key is open */
+function dropFields ()
+{
+    $('entry-fields').replaceChildren();
+    $('entry-paging').hidden = $('entry-more').hidden = true;
+}
+
+/**
+ * Empties the section, and returns the new turn. The fields of the same key stay until they are
+ * read again, so that the page does not scroll.
+ * @param {string} key none: no key is open
+ */
 function clear (key)
 {
-    if ($('entry').dataset.key !== key)
+    if ($('entry').dataset.key !== key) {
         input('entry-filter').value = '';
+        most = PAGE_FIELDS;
+        worked = null;
+        dropFields();
+    }
     $('entry').dataset.key = key;
     $('entry-title').replaceChildren(...key ? label(key) : ['No key is open']);
     $('entry-actions').replaceChildren(...key ? [
         make('a', {href: keyLink(key, 'replicas')}, 'Replicas'),
         button('Reload', () => openKey(key))] : []);
-    $('entry-fields').replaceChildren();
-    $('entry-paging').hidden = $('entry-more').hidden = true;
+    $('entry-actions').inert = false;
+    $('entry-fields').inert = true;
     say('entry-note', key ? 'Reading …' : invitation);
+    say('entry-alert', '');
     return ++turn;
 }
 
 export const closeKey = () => clear('');
 
-/** Shows a key after a write, and tells the list of keys. @param {string} key */
-export function changed (key)
+/** Shows a key after its dialog, and tells the list of keys about a write.
+ *  @param {string} key @param {boolean} saved @param {Check} [check] */
+export function changed (key, saved, check)
 {
-    $('entry').dispatchEvent(new Event('written'));
-    goToKey(key);
+    if (saved)
+        $('entry').dispatchEvent(new Event('written'));
+    goToKey(key, saved ? check : undefined);
+}
+
+/** @param {boolean} on whether the key takes no further change */
+function block (on)
+{
+    $('entry-actions').inert = $('entry-fields').inert = on;
 }
 
 /**
  * Waits for a change that has no dialog, and shows the key again if it is still open.
- * @param {Entry} entry @param {Promise<void>} change
- * @param {(after: Entry) => string} check returns a warning, or nothing
+ * @param {Entry} entry @param {Promise<void>} change @param {Check} check
  */
-async function conclude (entry, change, check = () => '')
+async function conclude (entry, change, check)
 {
     const mine = turn;
-    /** @param {Entry} now @param {string} warning */
-    const report = (now, warning) => {
-        if (mine === turn) {
-            clear(now.key);
-            show(now);
-        }
+    /** @param {Entry | null} stored null: it is not known @param {string} warning */
+    const report = (stored, warning) => {
+        const open = mine === turn;
+        if (open && stored)
+            clear(entry.key);
         if (warning)
-            $('entry-note').prepend(make('strong', {class: 'bad'},
-                $('entry').dataset.key === now.key ? '' : `${spell(now.key)}: `, `${warning} `));
+            say('entry-alert', $('entry').dataset.key === entry.key ? warning
+                : `${spell(entry.key)}: ${warning}`);
+        if (open && stored)
+            show(stored);
+        else if (open)
+            block(false);
     };
+    block(true);
+    say('entry-alert', '');
     try {
         await change;
         $('entry').dispatchEvent(new Event('written'));
@@ -96,7 +131,7 @@ async function conclude (entry, change, check = () => '')
             report(error.entry,
                 error.message + (error.entry.fields.length ? ' Check it, then try again.' : ''));
         else
-            say('entry-note', error);
+            report(null, error instanceof Error ? error.message : String(error));
     }
 }
 
@@ -105,11 +140,12 @@ function deleteButton (entry, field, title = `field "${itemOf(field).name}"`)
 {
     const what = field ? `the ${title} of ${spell(entry.key)}`
         : `${spell(entry.key)} with all it holds`;
-    /** @param {Entry} after */
+    const more = takesIncrements(entry, field) ? ' Later increments go too.' : '';
+    /** @type {Check} */
     const check = after => (field ? fieldOf(after, field) : after.fields.length)
-        ? 'The delete has left a newer value, which was written at the same time.' : '';
+        ? 'The delete is done, but an application has written again since.' : '';
     return button(field ? 'Delete' : 'Delete key', () => {
-        if (confirm(`Delete ${what}? This cannot be undone.`))
+        if (confirm(`Delete ${what}?${more} This cannot be undone.`))
             conclude(entry, remove(entry, field), check);
     }, {class: 'operator bad'});
 }
@@ -138,7 +174,7 @@ function showMember (entry, field, {name, scored})
 {
     const head = make('div', {class: 'bar'},
         make('h3', {}, name ? make('code', {}, name) : 'The empty member'));
-    const element = make('article', {}, head);
+    const element = make('article', {'data-field': field.name}, head);
     if (scored) {
         const score = scoreOf(field);
         element.append(make('p', {class: 'count'}, score, make('small', {class: 'note'}, ' score')));
@@ -161,7 +197,7 @@ function showField (entry, type, field)
     const title = name ? make('code', {}, itemOf(name).name) : values.length ? 'Value' : 'Count';
     const head = make('div', {class: 'bar'}, make('h3', {}, title, ' ',
         conflict ? make('span', {class: 'badge warn'}, `${values.length} siblings`) : ''));
-    const element = make('article', {}, head);
+    const element = make('article', {'data-field': name}, head);
     if (sum !== null)
         element.append(make('p', {class: 'count'}, sum, make('small', {class: 'note'},
             ` the ${conflict ? 'newest ' : ''}value below, with ${field.count} counted`)));
@@ -181,32 +217,58 @@ function showField (entry, type, field)
 }
 
 /**
- * A large key shows a page of the fields that match the filter, and those with siblings first.
+ * A large key shows some pages of the fields that match the filter, and those with siblings first.
+ * The field that the user has worked on stays, wherever it is now.
  * @param {Entry} entry @param {Type | null} type
  */
-function showFields (entry, type, most = PAGE_FIELDS)
+function showFields (entry, type)
 {
     const large = entry.fields.length > PAGE_FIELDS, filter = input('entry-filter');
     const matches = !large ? entry.fields
         : entry.fields.filter(({name}) => !filter.value || itemOf(name).name.includes(filter.value))
             .sort((a, b) => Number(b.values.length > 1) - Number(a.values.length > 1));
-    if (most === PAGE_FIELDS)
-        $('entry-fields').replaceChildren();
-    $('entry-fields').append(...matches.slice(most - PAGE_FIELDS, most)
-        .map(field => showField(entry, type, field)));
+    const shown = matches.filter(({name}, index) => index < most || name === worked);
+    $('entry-fields').replaceChildren(...shown.map(field => showField(entry, type, field)));
+    $('entry-fields').inert = false;
     $('entry-paging').hidden = !large;
-    $('entry-more').hidden = matches.length <= most;
-    say('entry-shown', `${$('entry-fields').children.length} of ${whole(matches.length)} shown`);
-    filter.oninput = () => showFields(entry, type);
-    $('entry-more').onclick = () => showFields(entry, type, most + PAGE_FIELDS);
+    $('entry-more').hidden = matches.length === shown.length;
+    say('entry-shown', `${shown.length} of ${whole(matches.length)} shown`);
+    /** @param {number} number */
+    const limit = number => {
+        most = number;
+        showFields(entry, type);
+    };
+    filter.oninput = () => limit(PAGE_FIELDS);
+    $('entry-more').onclick = () => limit(most + PAGE_FIELDS);
 }
 
+const articles = () => [...$('entry-fields').querySelectorAll('article')];
+const indexOfWorked = () => articles().findIndex(one => one.dataset.field === worked);
+
+/** Shows the fields anew. If the focus was in the field that the user has worked on, it returns
+ *  there, or else to the field in its place. @param {Entry} entry @param {Type | null} type */
+function replaceFields (entry, type)
+{
+    const before = indexOfWorked();
+    showFields(entry, type);
+    const all = articles();
+    const next = all[indexOfWorked()] ?? all[Math.min(before, all.length - 1)];
+    if (next && document.activeElement?.contains($('entry'))) {
+        focusOn(next);
+        next.scrollIntoView({block: 'nearest'});
+    }
+}
+
+/** @type {Check} */
+const checkEnd = ({ends, keyEnds}) => ends >= keyEnds ? ''
+    : 'The fields keep their own time to live, which ends sooner. Edit a field to change that.';
+
 /** @param {Entry} entry */
-const endButtons = entry => [button('Expire', () => editEnd(entry, changed), {class: 'operator'}),
-    entry.ends < Infinity
-        ? button('Persist', () => conclude(entry, persist(entry), ({ends}) => ends < Infinity
-            ? 'The fields keep their own time to live. Edit a field to change that.' : ''),
-        {class: 'operator'}) : ''];
+const endButtons = entry => [
+    button('Expire', () => editEnd(entry, (key, saved) => changed(key, saved, checkEnd)),
+        {class: 'operator'}),
+    entry.ends === Infinity ? '' : button('Persist',
+        () => conclude(entry, expire(entry, 0, null), checkEnd), {class: 'operator'})];
 
 /** @param {Entry} entry */
 const endNote = ({ends}) =>
@@ -216,13 +278,15 @@ const endNote = ({ends}) =>
 function revisionNote ({revision})
 {
     return revision === null ? ''
-        : revision ? `It has revision ${revision}, so a change needs it to be as shown here. `
+        : revision ? `It has revision ${revision}. `
             : 'It has a revision, and cannot be changed until a majority of its owners answers. ';
 }
 
 /** @param {Entry} entry */
 function show (entry)
 {
+    if (entry.ahead)
+        learnClock(...entry.ahead);
     const fields = entry.fields.filter(field => field.name);
     const type = typeOf(entry), word = hasMembers(type) ? 'member' : 'field';
     const found = entry.fields.length > 0;
@@ -234,11 +298,11 @@ function show (entry)
     say('entry-note', !found ? 'This key has no value. '
         : fields.length ? `${count(fields.length, word)}. ` : '');
     $('entry-note').append(...endNote(entry), revisionNote(entry),
-        conflict ? 'Concurrent writes left siblings. ' : '', `Read at ${clock(Date.now())}.`);
+        conflict ? 'Concurrent writes left siblings. ' : '', `Read at ${clock(now())}.`);
     $('entry-actions').append(grows ? button(found ? `New ${word}` : 'Create',
         () => edit(entry, null, changed), {class: 'operator'}) : '',
     ...found ? endButtons(entry) : [], found ? deleteButton(entry, '') : '');
-    showFields(entry, type);
+    replaceFields(entry, type);
 }
 
 /** Links to the keys of this name in other databases. @param {string} key @param {number} mine */
@@ -251,15 +315,34 @@ async function showNamesakes (key, mine)
                 make('a', {href: keyLink(one.value.key)}, ...label(one.value.key))));
 }
 
-/** @param {string} key */
-export async function openKey (key)
+/** @param {string} key @param {Check} [check] */
+export async function openKey (key, check)
 {
-    const mine = clear(key);
+    const again = $('entry').dataset.key === key, mine = clear(key);
     await read(key).then(entry => {
-        if (mine === turn)
-            show(entry);
+        if (mine !== turn)
+            return;
+        show(entry);
+        if (check)
+            say('entry-alert', check(entry));
         if (!entry.fields.length)
             showNamesakes(key, mine);
-    }, error => mine === turn && say('entry-note', error));
-    $('entry').scrollIntoView({block: 'nearest'});
+    }, error => {
+        if (mine !== turn)
+            return;
+        dropFields();
+        say('entry-note', error);
+    });
+    if (!again)
+        $('entry').scrollIntoView({block: 'nearest'});
 }
+
+$('entry').addEventListener('click', event => {
+    const pressed = event.target instanceof Element ? event.target.closest('button') : null;
+    if (!pressed)
+        return;
+    worked = pressed.closest('article')?.dataset.field ?? null;
+    // The second half of a double click would meet the button that has taken the first one's place.
+    if (event.detail > 1 && pressed.matches('.operator'))
+        event.stopPropagation();
+}, {capture: true});

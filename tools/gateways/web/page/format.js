@@ -4,6 +4,8 @@
 
 const MOST_NAMES = 5;
 
+let ahead = 0; // ms of the cluster's clock over the browser's
+
 /**
  * @template T
  * @param {T} value
@@ -48,6 +50,19 @@ export function span (seconds)
     return hours < 48 ? `${hours} h` : count(Math.floor(hours / 24), 'day');
 }
 
+/** The cluster's time, which all dates of the page follow. */
+export const now = () => Date.now() + ahead;
+
+/**
+ * Corrects the page's clock no further than it has to, so that countdowns do not jump.
+ * @param {number} min ms that the cluster's clock is ahead of the browser's @param {number} max
+ */
+export function learnClock (min, max)
+{
+    if (min <= max) // Neither is NaN.
+        ahead = Math.min(Math.max(ahead, min), max);
+}
+
 /** @param {number} ms */
 export const clock = ms => new Date(ms).toLocaleTimeString('en-GB');
 
@@ -56,7 +71,7 @@ export const date = ms =>
     new Date(ms).toLocaleString('en-GB', {dateStyle: 'medium', timeStyle: 'medium'});
 
 /** The time until then. @param {number} ms */
-export const until = ms => span(Math.max(0, Math.round((ms - Date.now()) / 1000)));
+export const until = ms => span(Math.max(0, Math.round((ms - now()) / 1000)));
 
 /** The time since then. @param {number} ms */
-export const ago = ms => `${span(Math.max(0, Math.round((Date.now() - ms) / 1000)))} ago`;
+export const ago = ms => `${span(Math.max(0, Math.round((now() - ms) / 1000)))} ago`;

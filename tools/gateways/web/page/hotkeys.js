@@ -1,4 +1,5 @@
 /*  hotkeys.js - the lists of the busiest and the largest keys. They need the right to read keys. */
+import {mayRead} from './access.js';
 import {$, make} from './dom.js';
 import {keyLink} from './entry.js';
 import {size, whole} from './format.js';
@@ -6,6 +7,8 @@ import {label} from './redis.js';
 import {send} from './request.js';
 
 const EVERY_MS = 3000;
+
+let timer = 0;
 
 /** @param {string} id @param {TopKey[]} keys @param {(key: TopKey) => string} figure */
 function fill (id, keys, figure)
@@ -19,7 +22,7 @@ function fill (id, keys, figure)
         ?.focus({preventScroll: true});
 }
 
-export async function followHotKeys ()
+async function refresh ()
 {
     try {
         /** @type {{busiest: TopKey[], largest: TopKey[], nodes: number}} */
@@ -33,5 +36,13 @@ export async function followHotKeys ()
         for (const id of ['busiest', 'largest'])
             $(id).replaceChildren(make('li', {class: 'note'}, why));
     }
-    setTimeout(followHotKeys, EVERY_MS);
+}
+
+/** It may be called again. */
+export async function followHotKeys ()
+{
+    await refresh();
+    clearTimeout(timer);
+    if (mayRead())
+        timer = setTimeout(followHotKeys, EVERY_MS);
 }

@@ -79,6 +79,10 @@ async function search (mine)
         if (keys.length)
             fill();
     }
+    if (page && found.length <= page * PAGE_KEYS) { // The keys of this page have been deleted.
+        show(page - 1);
+        return;
+    }
     forth.disabled = found.length < wanted;
     const number = page || !forth.disabled ? `Page ${page + 1}: ` : '';
     say('keys-note', number + count($('key-list').children.length, 'key'));

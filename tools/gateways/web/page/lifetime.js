@@ -1,6 +1,6 @@
 /*  lifetime.js - expiry times that count down, and the editor's input for the time to live. */
 import {input, make} from './dom.js';
-import {until} from './format.js';
+import {now, until} from './format.js';
 
 /** @type {Record<string, number>} */
 const UNITS = {'': 1, s: 1, m: 60, h: 3600, d: 86400};
@@ -13,7 +13,7 @@ let offered = Infinity;
 let limit = Infinity; // The key expires then, and the edited value with it.
 
 /** @param {number} ends */
-const words = ends => ends > Date.now() ? `expires in ${until(ends)}` : 'has expired';
+const words = ends => ends > now() ? `expires in ${until(ends)}` : 'has expired';
 
 /** Returns a text that stays true. @param {number} ends */
 export const countdown = ends => make('span', {'data-ends': ends, 'aria-live': 'off'}, words(ends));
@@ -33,7 +33,7 @@ function showOffer ()
         : 'none: it never expires';
     if (offered !== null)
         box.value =
-            offered < Infinity ? `${Math.max(0, Math.ceil((offered - Date.now()) / 1000))}s` : '';
+            offered < Infinity ? `${Math.max(0, Math.ceil((offered - now()) / 1000))}s` : '';
 }
 
 /** Forgets what was typed for another value. */
@@ -56,14 +56,14 @@ export function offerTtl (ends, keyEnds)
 /** What the input shows, as `write` of store.js takes it. Throws if that cannot be stored. */
 export function chosenTtl ()
 {
-    if (offered !== null && offered <= Date.now())
+    if (offered !== null && offered <= now())
         throw new Error('The value has expired. Enter a new time to live, or empty that box.');
     showOffer();
     const ttl = readTtl(box.value);
-    if (offered === null && ttl && Date.now() + 1000 * ttl > limit)
+    if (offered === null && ttl && now() + 1000 * ttl > limit)
         throw new Error(`The key ${words(limit)}, and this value with it. Enter a shorter time ` +
             'or none, or first give the key more time with Expire or Persist.');
-    return {ttl, keep: offered !== null && ttl > 0 && offered > Date.now() + KEEP_LEAST_MS};
+    return {ttl, keep: offered !== null && ttl > 0 && offered > now() + KEEP_LEAST_MS};
 }
 
 box.addEventListener('input', () => offered = null);

@@ -1,8 +1,10 @@
 /*  page.js - starts the page, switches between its views, and asks for /api/status each second. */
-import {beginAccess} from './access.js';
+import {beginAccess, mayRead} from './access.js';
 import {followHistory, singleInCharts} from './charts.js';
 import {$, keepPlaces} from './dom.js';
 import {followEvents, showStreams} from './events.js';
+import './focus.js';
+import {known, learnClock} from './format.js';
 import {showGateways} from './gateways.js';
 import {showHealth, showLoss} from './health.js';
 import {followHotKeys} from './hotkeys.js';
@@ -18,6 +20,7 @@ import {showProgress, showTransfers} from './transfers.js';
 import {showUsers} from './users.js';
 
 const VIEWS = ['cluster', 'keys', 'members'];
+const STATS_AGE_MS = 4000; // at most, of a node that answers
 
 /** @type {Ring | null} */
 let ring = null;
@@ -26,16 +29,26 @@ let begun = false;
 function showView ()
 {
     const view = VIEWS.find(name => location.hash.split('/')[0] === `#${name}`) ?? 'cluster';
-    document.body.dataset.view = view;
+    const replicas = location.hash.startsWith('#replicas/');
+    document.body.dataset.view = replicas ? 'replicas' : view;
     for (const name of VIEWS) {
         $(`${name}-view`).hidden = name !== view;
         $(`${name}-tab`).setAttribute('aria-current', name === view ? 'page' : 'false');
     }
     $(view === 'members' ? 'members' : 'nodes').after($('progress'));
-    if (view === 'keys' && document.body.classList.contains('reads'))
+    if (view === 'keys' && mayRead())
         showKeys();
-    if (location.hash.startsWith('#replicas/'))
+    if (replicas)
         showReplicas();
+}
+
+/** @param {NodeStatus[]} nodes */
+function followClock (nodes)
+{
+    const times = nodes.filter(node => node.answers && !node.clock_offset)
+        .map(node => node.stats?.time).filter(known).sort((one, other) => one - other);
+    const ahead = times[times.length >> 1] - Date.now();
+    learnClock(ahead, ahead + STATS_AGE_MS);
 }
 
 /** @param {Status} status */
@@ -49,6 +62,7 @@ function show (status)
         followEvents();
         followHistory();
     }
+    followClock(status.nodes);
     showHealth(status, ring);
     showProgress(status);
     showLegend(names, name => {
@@ -57,6 +71,8 @@ function show (status)
     });
     showRegions(status);
     showNodes(status.nodes);
+    $('figures-note').hidden = status.nodes.some(node => node.stats) ||
+        !status.nodes.some(node => node.answers && node.security === 'secret');
     showSafety(status);
     showGateways(status);
     showUsers(status.nodes);

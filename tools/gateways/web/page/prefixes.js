@@ -2,7 +2,7 @@
  *  A sample reads thousands of keys, so it is taken only on request. */
 import {encode} from './bytes.js';
 import {$, button, make, say} from './dom.js';
-import {clock, count, size, whole} from './format.js';
+import {clock, count, now, size, whole} from './format.js';
 import {inDatabase, label} from './redis.js';
 import {send} from './request.js';
 
@@ -33,7 +33,7 @@ function show (prefix, {sampled, share, prefixes, others, total})
 {
     say('prefixes-note', `This is an estimate from ${count(sampled, 'key')}, which is ` +
         `${Number((100 * share).toPrecision(3))} % of all. Sizes are of one replica, at ` +
-        `${clock(Date.now())}.`);
+        `${clock(now())}.`);
     $('prefix-rows').replaceChildren(...prefixes.map(one => row(deeper(one), one, total)),
         others.keys ? row('Others', others, total) : '',
         row(make('span', {}, 'All', ...prefix ? [' with ', ...label(prefix)] : []), total, total));

@@ -1,19 +1,30 @@
 /*  replicas.js - which nodes hold a key, and whether they agree. It shows no value. */
-import {encode} from './bytes.js';
+import {mayRead} from './access.js';
+import {encode, respell} from './bytes.js';
 import {$, input, make, onSubmit, say, tag} from './dom.js';
 import {keyLink, linkedKey} from './entry.js';
-import {clock, count, date, size} from './format.js';
+import {clock, count, date, now, size} from './format.js';
 import {label, namesakes} from './redis.js';
-import {send} from './request.js';
+import {refused, send} from './request.js';
 import {point} from './ring.js';
 
 const EVERY_MS = 5000;
 
 let turn = 0; // of the last lookup: a new one ends the one before
+let typed = ''; // on a locked page; unlike a link, it may mean a key of any database
 
 /** @param {string} key @returns {Promise<Inspection>} */
-const inspect = async key =>
-    (await send(`/api/inspect?key=${encode(key)}`, {signal: AbortSignal.timeout(EVERY_MS)})).json();
+async function inspect (key)
+{
+    try {
+        const signal = AbortSignal.timeout(EVERY_MS);
+        return await (await send(`/api/inspect?key=${encode(key)}`, {signal})).json();
+    } catch (error) {
+        if (refused(error, 403)) // This path tells whether a password would help.
+            await send('/api/access');
+        throw error;
+    }
+}
 
 /** @param {Inspection} found */
 const isHeld = ({replicas}) => replicas.some(replica => replica.values);
@@ -34,16 +45,26 @@ function verdict ({partition, replicas})
         (hints ? ` ${count(hints, 'hint')} for an owner, not yet delivered.` : '');
 }
 
-/** @param {Replica} replica */
-function holds ({digest, tombstone, values, fields, bytes, key_ends: ends})
+/** A value may expire before its key does. @param {Replica} replica */
+function lifetime ({values, ends = Infinity, key_ends: keyEnds = Infinity})
 {
+    if (values === 1 || ends >= keyEnds)
+        return Math.min(ends, keyEnds) < Infinity ? `, until ${date(Math.min(ends, keyEnds))}` : '';
+    return `, the first until ${date(ends)}` +
+        (keyEnds < Infinity ? `, and none after ${date(keyEnds)}` : '');
+}
+
+/** @param {Replica} replica */
+function holds (replica)
+{
+    const {digest, tombstone, values, fields, bytes} = replica;
     if (digest === null)
         return 'no answer';
     if (tombstone)
         return 'a tombstone: the key was deleted';
     const parts = fields ? `${count(fields, 'field')}, ` : '';
-    const end = ends ? `, until ${date(ends)}` : '';
-    return values ? `${parts}${count(values, 'value')}, ${size(bytes)}${end}` : 'nothing';
+    return !values ? 'nothing'
+        : `${parts}${count(values, 'value')}, ${size(bytes)}${lifetime(replica)}`;
 }
 
 /** @param {string} key @param {Inspection} found */
@@ -51,7 +72,7 @@ function show (key, found)
 {
     say('key-note', verdict(found));
     $('key-caption').replaceChildren(make('a', {href: keyLink(key)}, ...label(key)),
-        ` at ${clock(Date.now())}`);
+        ` at ${clock(now())}`);
     $('key-rows').replaceChildren(...found.replicas.map(replica => make('tr', {},
         make('th', {scope: 'row'}, tag(replica.node)),
         make('td', {}, replica.role === 'owner' ? 'owner' : 'holds a hint'),
@@ -66,7 +87,7 @@ async function follow (key, mine)
     await new Promise(resolve => setTimeout(resolve, EVERY_MS));
     if (mine !== turn)
         return;
-    if (!document.hidden && !$('cluster-view').hidden)
+    if (!document.hidden && mayRead() && !$('cluster-view').hidden)
         await inspect(key).then(found => mine === turn && show(key, found), error => {
             if (mine === turn) {
                 $('key-table').hidden = true;
@@ -103,8 +124,20 @@ async function lookUp (name, others)
 export async function showReplicas ()
 {
     const key = input('key').value = linkedKey();
-    await lookUp(key, []).catch(error => say('key-note', error));
+    if (!mayRead()) {
+        history.scrollRestoration = 'manual'; // The box for the password is at the top.
+        scrollTo(0, 0);
+        return;
+    }
+    await lookUp(key, typed === key ? namesakes(key) : []).catch(error => say('key-note', error));
     $('replicas').scrollIntoView();
 }
 
-onSubmit('key-form', 'key-note', () => lookUp(input('key').value, namesakes(input('key').value)));
+onSubmit('key-form', 'key-note', async () => {
+    const name = input('key').value;
+    if (mayRead())
+        return lookUp(name, namesakes(name));
+    typed = respell(name);
+    location.hash = keyLink(name, 'replicas');
+    showReplicas();
+});

@@ -5,6 +5,7 @@ const FIGURES_MS = 5000;
 const STORE_MS = 60000;
 
 let token = '';
+let locked = () => {};
 
 /** @param {string} text */
 export function setToken (text)
@@ -12,12 +13,19 @@ export function setToken (text)
     token = text;
 }
 
+/** @param {() => void} action is called when the server asks for a password */
+export function onLocked (action)
+{
+    locked = action;
+}
+
 export class Refusal extends Error {
-    /** @param {Response} reply @param {string} message */
-    constructor (reply, message)
+    /** @param {Response} reply @param {{message: string, status?: string}} body */
+    constructor (reply, {message, status = ''})
     {
         super(message);
         this.code = reply.status;
+        this.status = status;
         this.headers = reply.headers;
     }
 }
@@ -30,8 +38,10 @@ async function check (reply)
 {
     if (reply.status < 400)
         return reply;
+    if (reply.status === 401)
+        throw new Refusal(reply, {message: "Enter the server's password, then try again."});
     const json = reply.headers.get('Content-Type') === 'application/json';
-    throw new Refusal(reply, json ? (await reply.json()).message : await reply.text());
+    throw new Refusal(reply, json ? await reply.json() : {message: await reply.text()});
 }
 
 /**
@@ -49,17 +59,20 @@ export async function ask (path)
 export async function send (path, options = {})
 {
     options.signal?.throwIfAborted();
-    const headers = new Headers(options.headers);
+    const headers = new Headers(options.headers), sent = token;
     if (token)
         headers.set('Authorization', `Bearer ${token}`);
     const signal =
         AbortSignal.any([AbortSignal.timeout(STORE_MS), ...options.signal ? [options.signal] : []]);
-    return check(await fetch(path, {...options, headers, signal, cache: 'no-store'}).catch(() => {
+    const reply = await fetch(path, {...options, headers, signal, cache: 'no-store'}).catch(() => {
         if (options.signal?.aborted && options.method)
             throw new Error('The change had already been sent when you cancelled it, so it may ' +
                 'have been made: check that first.');
         options.signal?.throwIfAborted();
         throw new Error('cartwheel web does not answer.' +
             (options.method ? ' The request may have been carried out: check that first.' : ''));
-    }));
+    });
+    if (reply.status === 401 && sent === token)
+        locked();
+    return check(reply);
 }

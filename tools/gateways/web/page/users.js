@@ -1,4 +1,5 @@
 /*  users.js - the table of users. It needs the right to read keys, and an operator's rights. */
+import {mayRead} from './access.js';
 import {fromJson, toName} from './bytes.js';
 import {$, make, say} from './dom.js';
 import {ago, known} from './format.js';
@@ -42,17 +43,18 @@ async function refresh ()
         say('users-note', users.length ? '' : 'There is none yet. cartwheel user add makes one.');
     } catch (error) {
         const why = error instanceof Error ? error.message : error;
-        say('users-note', `The users cannot be listed: ${why}`);
+        if (mayRead()) // Otherwise the note asks for the password.
+            say('users-note', `The users cannot be listed: ${why}`);
     }
     $('user-rows').replaceChildren(...users.map(row));
     $('user-table').hidden = !users.length;
-    due = Date.now() + EVERY_MS;
+    due = mayRead() ? Date.now() + EVERY_MS : 0;
 }
 
 /** Only a cluster with a secret has users. @param {NodeStatus[]} nodes */
 export function showUsers (nodes)
 {
     $('users').hidden = !nodes.some(node => node.security === 'secret');
-    if (!$('users').hidden && document.body.classList.contains('reads') && Date.now() >= due)
+    if (!$('users').hidden && mayRead() && Date.now() >= due)
         refresh();
 }
