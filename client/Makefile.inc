@@ -8,6 +8,7 @@ libclient_a_SOURCES = \
 	%D%/blocking.c %D%/blocking.h \
 	%D%/call.c %D%/call.h \
 	%D%/call_job.c %D%/call_job.h \
+	%D%/call_report.c %D%/call_report.h \
 	%D%/certificate_file.c \
 	%D%/client.c %D%/client.h \
 	%D%/clock.c %D%/clock.h \

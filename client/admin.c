@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "call_report.h"
 #include "messages/memory.h"
 
 /* ---- whole replies ---- */
@@ -21,6 +22,7 @@ cw_status_t admin_ask (cw_client_t *self, const char *op, const request_t *reque
                        cw_reply_t *reply)
 {
     assert (self && reply);
+    call_report_t *report = call_report_begin (self, op, request->key.data, request->key.size);
     error_reply_t head;
     call_t call = {.request = *request, .schema = &error_reply_schema, .reply = &head};
     GIVE (request, &call.request, op, bytes_text (op));
@@ -29,11 +31,13 @@ cw_status_t admin_ask (cw_client_t *self, const char *op, const request_t *reque
         codec_clear (&error_reply_schema, &head);
     cw_reply_clear (reply);
     *reply = (cw_reply_t){.data = call.frame.data, .size = call.frame.size};
-    return status;
+    return call_report_end (report, status);
 }
 
 /*  Ends a call whose arguments are bad. Like any failure, it leaves the reply empty. */
-#define REFUSE(self, reply, ...) (cw_reply_clear (reply), call_fail (self, __VA_ARGS__))
+#define REFUSE(self, op, reply, ...) \
+    (cw_reply_clear (reply),         \
+     call_report_end (call_report_new (self, op, NULL, 0), call_fail (self, __VA_ARGS__)))
 
 cw_status_t cw_ping (cw_client_t *self, cw_reply_t *reply)
 {
@@ -44,7 +48,7 @@ cw_status_t cw_inspect (cw_client_t *self, const void *key, size_t key_size, cw_
 {
     assert (self && key && reply);
     if (key_size == 0 || key_size > LIMIT_KEY_BYTES)
-        return REFUSE (self, reply, key_size ? CW_TOO_LARGE : CW_BAD_REQUEST,
+        return REFUSE (self, "inspect", reply, key_size ? CW_TOO_LARGE : CW_BAD_REQUEST,
                        "a key has 1 to %u bytes; this one has %zu", LIMIT_KEY_BYTES, key_size);
     request_t request = {0};
     GIVE (request, &request, key, bytes_view (key, key_size));
@@ -135,7 +139,7 @@ cw_status_t admin_plan (cw_client_t *self, const cw_plan_t *plan, const char *re
     if (s_plan_candidates (plan->join, plan->join_count, region, machine, &request->admin.join) ||
         s_plan_names (plan->leave, plan->leave_count, &request->admin.leave) ||
         s_plan_names (plan->lose, plan->lose_count, &request->admin.lose))
-        status = REFUSE (self, reply, CW_BAD_REQUEST,
+        status = REFUSE (self, "plan", reply, CW_BAD_REQUEST,
                          "a name has 1 to %u bytes, a zone at most as many, and at most %u nodes "
                          "join in one plan",
                          LIMIT_NAME_BYTES, LIMIT_CANDIDATES_COUNT);
@@ -156,7 +160,7 @@ static cw_status_t s_join (cw_client_t *self, const char *seed, bool merge, cw_r
     assert (self && reply);
     request_t request = {0};
     if (seed && strlen (seed) > LIMIT_ENDPOINT_BYTES)
-        return REFUSE (self, reply, CW_BAD_REQUEST, "an endpoint has at most %u bytes",
+        return REFUSE (self, "join", reply, CW_BAD_REQUEST, "an endpoint has at most %u bytes",
                        LIMIT_ENDPOINT_BYTES);
     if (seed)
         GIVE_ADMIN (&request, seed, bytes_text (seed));
@@ -185,7 +189,7 @@ static cw_status_t s_remove (cw_client_t *self, const char *node, bool replicate
 {
     request_t request = {0};
     if (!s_is_name (node))
-        return REFUSE (self, reply, CW_BAD_REQUEST, "a node's name has 1 to %u bytes",
+        return REFUSE (self, "remove", reply, CW_BAD_REQUEST, "a node's name has 1 to %u bytes",
                        LIMIT_NAME_BYTES);
     GIVE_ADMIN (&request, node, bytes_text (node));
     if (replicated)
@@ -212,7 +216,7 @@ cw_status_t cw_backup (cw_client_t *self, const char *folder, cw_reply_t *reply)
     assert (self && folder && reply);
     request_t request = {0};
     if (*folder != '/' || strlen (folder) > LIMIT_PATH_BYTES)
-        return REFUSE (self, reply, CW_BAD_REQUEST,
+        return REFUSE (self, "backup", reply, CW_BAD_REQUEST,
                        "folder: an absolute path of at most %u bytes is needed", LIMIT_PATH_BYTES);
     GIVE_ADMIN (&request, folder, bytes_text (folder));
     return admin_ask (self, "backup", &request, reply);
@@ -231,7 +235,7 @@ cw_status_t cw_background (cw_client_t *self, const char *work, bool run, cw_rep
     assert (self && work && reply);
     request_t request = {0};
     if (!s_is_name (work))
-        return REFUSE (self, reply, CW_BAD_REQUEST,
+        return REFUSE (self, "background", reply, CW_BAD_REQUEST,
                        "work: transfers, hints, anti_entropy or all is needed");
     GIVE_ADMIN (&request, work, bytes_text (work));
     GIVE_ADMIN (&request, state, bytes_text (run ? "run" : "pause"));
@@ -243,8 +247,8 @@ cw_status_t cw_repair_rate (cw_client_t *self, uint64_t rate, cw_reply_t *reply)
     assert (self && reply);
     request_t request = {0};
     if (rate == 0 || rate > LIMIT_RATE_BYTES)
-        return REFUSE (self, reply, CW_BAD_REQUEST, "rate: 1 to %llu bytes a second are needed",
-                       LIMIT_RATE_BYTES);
+        return REFUSE (self, "background", reply, CW_BAD_REQUEST,
+                       "rate: 1 to %llu bytes a second are needed", LIMIT_RATE_BYTES);
     GIVE_ADMIN (&request, rate, rate);
     return admin_ask (self, "background", &request, reply);
 }

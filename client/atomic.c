@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "blocking.h"
+#include "call_report.h"
 #include "process.h"
 #include "single.h"
 
@@ -100,9 +101,10 @@ cw_status_t cw_create (cw_client_t *self, const void *key, size_t key_size, cons
                        cw_result_t *result)
 {
     assert (self && key && (value || value_size == 0));
+    call_report_t *report = call_report_begin (self, "create", key, key_size);
     atomic_t atomic = {.client = self, .put = single_call (CW_PUT, key, key_size, options)};
     atomic.put.value = (cw_bytes_t){value, value_size};
-    return s_call (&atomic, with, result);
+    return call_report_end (report, s_call (&atomic, with, result));
 }
 
 cw_status_t cw_update_atomic (cw_client_t *self, const void *key, size_t key_size,
@@ -110,9 +112,10 @@ cw_status_t cw_update_atomic (cw_client_t *self, const void *key, size_t key_siz
                               const cw_put_options_t *with, cw_result_t *result)
 {
     assert (self && key && merge);
+    call_report_t *report = call_report_begin (self, "update_atomic", key, key_size);
     atomic_t atomic = {.client = self,
                        .put = single_call (CW_PUT, key, key_size, options),
                        .merge = merge,
                        .argument = argument};
-    return s_call (&atomic, with, result);
+    return call_report_end (report, s_call (&atomic, with, result));
 }

@@ -203,6 +203,27 @@ typedef void (cw_log_t) (void *argument, const char *sentence);
  *  begun may still use the earlier callback. */
 void cw_set_log (cw_client_t *self, cw_log_t *log, void *argument);
 
+/*  A call that has ended. A later release may add members. */
+typedef struct {
+    /* The function's name without `cw_` and from `_with` on, such as "get" or "remove_key". For
+     * cw_start it is the call's op, and for cartwheel_admin.h that of the request. */
+    const char *op;
+    cw_bytes_t key;       /* empty if it has no valid one, as in a batch or a listing */
+    cw_status_t status;   /* In a batch, that of the last failure, or else CW_OK. */
+    uint64_t duration_us; /* as the program has seen it, with all waits and callbacks */
+    const char *node;     /* the endpoint of its last try; NULL: nothing was sent */
+    unsigned tries;       /* of all its requests: a set reads and writes, and a skipped one has 0 */
+} cw_report_t;
+
+/*  Called once for each call of the program, just before that returns or gets its `done`. It runs
+ *  in the same thread, and so may run in several at once. The report is valid until it returns. It
+ *  may use cw_error and cw_reason, but make no other call of the client. */
+typedef void (cw_hook_t) (void *argument, const cw_report_t *report);
+
+/*  Sets the hook for the calls that begin later. NULL, the default, turns it off. A call that
+ *  another thread has begun may still use the earlier hook. */
+void cw_set_hook (cw_client_t *self, cw_hook_t *hook, void *argument);
+
 /*  The release of the library, such as "0.4.0". */
 const char *cw_version (void);
 

@@ -1,7 +1,7 @@
 /*  client.h - the inner state of a client. Only the files of this folder may read it.
  *
- *  Its threads share it through `loop`, whose engine lock guards all that changes, except `quorum`
- *  and `errors`. Each further set of connections (connection_sets.h) is a client too.
+ *  Its threads share it through `loop`, whose engine lock guards all that changes, except `quorum`,
+ *  `errors` and the hook. Each further set of connections (connection_sets.h) is a client too.
  */
 #ifndef CARTWHEEL_CLIENT_STATE_H
 #define CARTWHEEL_CLIENT_STATE_H
@@ -9,6 +9,7 @@
 #include "call.h"
 #include "client/transport/link.h"
 #include "last_error.h"
+#include "process.h"
 
 struct dispatch;
 
@@ -98,6 +99,9 @@ struct cw_client {
     struct loop *loop;
     last_errors_t *errors;
     _Atomic cw_quorum_t quorum;
+    process_lock_t hook_lock; /* It keeps the next two together. */
+    cw_hook_t *_Atomic hook;
+    void *hook_argument;
     uint64_t *doubtful_put_ids; /* of writes with an unknown outcome (dispatch.c); NULL: none */
 };
 

@@ -62,7 +62,14 @@ static const struct {
     [CW_EXPIRE] = {"expire", &write_reply_schema, NULL},
     [CW_PERSIST] = {"persist", &write_reply_schema, NULL},
     [CW_TTL] = {"ttl", &get_reply_schema, NULL},
+    [CW_SET] = {.name = "set"}, /* These two are sent as other ops. */
+    [CW_REMOVE] = {.name = "remove"},
 };
+
+const char *data_op_name (cw_op_t op)
+{
+    return (unsigned) op <= CW_REMOVE ? s_ops[op].name : "invalid";
+}
 
 bool data_has_put_id (cw_op_t op)
 {

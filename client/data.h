@@ -30,6 +30,8 @@ void data_request_select (data_request_t *self, key_name_list_t names, bool narr
 #define DATA_MEMBER_PREFIX "\xffs"
 /*  Returns a field's name without that prefix. */
 bytes_t data_member_name (bytes_t field);
+/*  Returns "get", "set" and so on, or "invalid" for a number that is no op. */
+const char *data_op_name (cw_op_t op);
 /*  Whether a call of this op needs a put_id. */
 bool data_has_put_id (cw_op_t op);
 

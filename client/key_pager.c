@@ -7,6 +7,7 @@
 
 #include "answer.h"
 #include "blocking.h"
+#include "call_report.h"
 #include "client.h"
 #include "client/loop/loop.h"
 #include "messages/memory.h"
@@ -199,11 +200,12 @@ cw_status_t cw_keys_with_prefix (cw_client_t *self, uint32_t partition, cw_bytes
                                  cw_bytes_t after, unsigned limit, cw_page_t *page)
 {
     assert (self && page);
+    call_report_t *report = call_report_begin (self, "keys", NULL, 0);
     key_pager_t pager = {bytes_view (prefix.data, prefix.size), .limit = limit,
                          .partition = partition, .after = bytes_view (after.data, after.size)};
     cw_status_t status = key_pager_next (&pager, self, page);
     bytes_clear (&pager.after);
-    return status;
+    return call_report_end (report, status);
 }
 
 cw_status_t cw_keys (cw_client_t *self, uint32_t partition, cw_bytes_t after, unsigned limit,
@@ -216,6 +218,7 @@ cw_status_t cw_each_key (cw_client_t *self, const void *prefix, size_t prefix_si
                          cw_visit_t *visit, void *argument)
 {
     assert (self && (prefix || prefix_size == 0) && visit);
+    call_report_t *report = call_report_begin (self, "each_key", NULL, 0);
     PROCESS_DEFER_CANCEL;
     key_pager_t pager = {bytes_view (prefix, prefix_size),
                          .quorum = call_quorum (self, CW_QUORUM_LOCAL)};
@@ -233,5 +236,5 @@ cw_status_t cw_each_key (cw_client_t *self, const void *prefix, size_t prefix_si
     cw_page_clear (&page);
     key_prefetch_clear (&prefetch);
     bytes_clear (&pager.after);
-    return status;
+    return call_report_end (report, status);
 }

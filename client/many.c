@@ -55,6 +55,7 @@ size_t many_run (cw_client_t *self, cw_call_t *calls, const cw_call_options_t *w
                  many_options_t how)
 {
     assert (self && (calls || count == 0));
+    call_report_t *report = call_report_begin (self, "many", NULL, 0);
     many_t many = {memory_new (count, sizeof *many.jobs), .how = how};
     loop_task_t task = {call_job_prepare, s_take,           &many,
                         .batch = true,    .persists = true, .answer_bytes = how.answer_bytes};
@@ -80,5 +81,6 @@ size_t many_run (cw_client_t *self, cw_call_t *calls, const cw_call_options_t *w
                    many.failed, count, cw_status_name (many.status), many.message[0] ? ": " : "",
                    many.message);
     call_set_reason (self, many.reason);
+    call_report_end (report, many.status);
     return many.failed;
 }

@@ -2,6 +2,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "call_report.h"
 #include "client.h"
 #include "messages/memory.h"
 #include "client/dispatch/prior_read.h"
@@ -39,6 +40,7 @@ cw_status_t cw_each_member (cw_client_t *self, const void *key, size_t key_size,
                             const cw_options_t *options, cw_visit_t *visit, void *argument)
 {
     assert (self && key && visit);
+    call_report_t *report = call_report_begin (self, "each_member", key, key_size);
     PROCESS_DEFER_CANCEL;
     set_t set = {0};
     cw_status_t status = single_run (self, single_call (CW_GET, key, key_size, options),
@@ -56,7 +58,7 @@ cw_status_t cw_each_member (cw_client_t *self, const void *key, size_t key_size,
             break;
     free (names);
     s_clear (&set);
-    return status;
+    return call_report_end (report, status);
 }
 
 /*  Returns the fields that may hold a member: none, one or both of `names`. They borrow `room`. */
@@ -91,10 +93,10 @@ static cw_status_t s_find (cw_client_t *self, cw_call_t get, bytes_t member, boo
     size_t count = 0;
     for (; count < set.fields.count && count < 2; count++)
         deletes[count] = (cw_change_t){.op = CW_DELETE, .field = set.fields.items[count].name};
-    const cw_write_options_t with = {.size = sizeof with, .quorum = quorum};
+    const cw_call_t write = {.op = CW_WRITE, .key = get.key, .options.context = set.result.context};
+    const cw_call_options_t with = {.changes = deletes, .changes_count = count, .quorum = quorum};
     if (status == CW_OK && removes)
-        status = cw_write (self, get.key.data, get.key.size, deletes, count,
-                           &(cw_options_t){.context = set.result.context}, &with, NULL);
+        status = single_run (self, write, with, NULL);
     s_clear (&set);
     return status;
 }
@@ -103,14 +105,16 @@ cw_status_t cw_member_exists (cw_client_t *self, const void *key, size_t key_siz
                               const void *member, size_t member_size)
 {
     assert (self && key && (member || member_size == 0));
-    return s_find (self, single_call (CW_GET, key, key_size, NULL),
-                   bytes_view (member, member_size), false);
+    call_report_t *report = call_report_begin (self, "member_exists", key, key_size);
+    return call_report_end (report, s_find (self, single_call (CW_GET, key, key_size, NULL),
+                                            bytes_view (member, member_size), false));
 }
 
 cw_status_t cw_remove_member (cw_client_t *self, const void *key, size_t key_size,
                               const void *member, size_t member_size)
 {
     assert (self && key && (member || member_size == 0));
-    return s_find (self, single_call (CW_GET, key, key_size, NULL),
-                   bytes_view (member, member_size), true);
+    call_report_t *report = call_report_begin (self, "remove_member", key, key_size);
+    return call_report_end (report, s_find (self, single_call (CW_GET, key, key_size, NULL),
+                                            bytes_view (member, member_size), true));
 }

@@ -9,6 +9,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "call_report.h"
 #include "client.h"
 #include "client/routing/try_limits.h"
 #include "messages/memory.h"
@@ -72,9 +73,11 @@ cw_status_t cw_set_with (cw_client_t *self, const void *key, size_t key_size, co
                          const cw_put_options_t *with, cw_result_t *result)
 {
     assert (self && key && (value || value_size == 0));
+    call_report_t *report = call_report_begin (self, "set", key, key_size);
     cw_call_t call = single_call (CW_PUT, key, key_size, options);
     call.value = (cw_bytes_t){value, value_size};
-    return short_replace (self, call, single_put_options (with), false, result);
+    return call_report_end (report,
+                            short_replace (self, call, single_put_options (with), false, result));
 }
 
 cw_status_t cw_set_fields (cw_client_t *self, const void *key, size_t key_size,
@@ -82,8 +85,10 @@ cw_status_t cw_set_fields (cw_client_t *self, const void *key, size_t key_size,
                            const cw_write_options_t *with, cw_result_t *result)
 {
     assert (self && key);
-    return short_replace (self, single_call (CW_WRITE, key, key_size, options),
-                          single_write_options (changes, count, with), !result, result);
+    call_report_t *report = call_report_begin (self, "set_fields", key, key_size);
+    return call_report_end (
+        report, short_replace (self, single_call (CW_WRITE, key, key_size, options),
+                               single_write_options (changes, count, with), !result, result));
 }
 
 /*  The reply to `ttl` has the status of a get, and no values. */
@@ -96,32 +101,42 @@ static cw_status_t s_exists (cw_client_t *self, const void *key, size_t key_size
 cw_status_t cw_remove_key (cw_client_t *self, const void *key, size_t key_size)
 {
     assert (self && key);
-    return short_replace (self, single_call (CW_DELETE, key, key_size, NULL),
-                          (cw_call_options_t){0}, false, NULL);
+    call_report_t *report = call_report_begin (self, "remove_key", key, key_size);
+    return call_report_end (report,
+                            short_replace (self, single_call (CW_DELETE, key, key_size, NULL),
+                                           (cw_call_options_t){0}, false, NULL));
 }
 
 cw_status_t cw_exists (cw_client_t *self, const void *key, size_t key_size)
 {
-    return s_exists (self, key, key_size, (cw_bytes_t){0});
+    assert (self);
+    call_report_t *report = call_report_begin (self, "exists", key, key_size);
+    return call_report_end (report, s_exists (self, key, key_size, (cw_bytes_t){0}));
 }
 
 cw_status_t cw_remove_field (cw_client_t *self, const void *key, size_t key_size, const void *field,
                              size_t field_size)
 {
     assert (self && key && (field || field_size == 0));
+    call_report_t *report = call_report_begin (self, "remove_field", key, key_size);
     if (field_size == 0)
-        return call_fail (self, CW_BAD_REQUEST, EMPTY_FIELD, LIMIT_FIELD_BYTES);
-    return short_replace (self, single_call (CW_DELETE, key, key_size, NULL),
-                          (cw_call_options_t){.field = {field, field_size}}, false, NULL);
+        return call_report_end (report,
+                                call_fail (self, CW_BAD_REQUEST, EMPTY_FIELD, LIMIT_FIELD_BYTES));
+    return call_report_end (
+        report, short_replace (self, single_call (CW_DELETE, key, key_size, NULL),
+                               (cw_call_options_t){.field = {field, field_size}}, false, NULL));
 }
 
 cw_status_t cw_field_exists (cw_client_t *self, const void *key, size_t key_size, const void *field,
                              size_t field_size)
 {
     assert (self && key && (field || field_size == 0));
+    call_report_t *report = call_report_begin (self, "field_exists", key, key_size);
     if (field_size == 0)
-        return call_fail (self, CW_BAD_REQUEST, EMPTY_FIELD, LIMIT_FIELD_BYTES);
-    return s_exists (self, key, key_size, (cw_bytes_t){field, field_size});
+        return call_report_end (report,
+                                call_fail (self, CW_BAD_REQUEST, EMPTY_FIELD, LIMIT_FIELD_BYTES));
+    return call_report_end (report,
+                            s_exists (self, key, key_size, (cw_bytes_t){field, field_size}));
 }
 
 const cw_bytes_t *cw_value (cw_client_t *self, const cw_result_t *result)

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "blocking.h"
+#include "call_report.h"
 
 /*  Initializes `quorum`, `if_unchanged` and `again` from the options of a put, delete or write. */
 #define WRITE_OPTIONS(with)                                                                 \
@@ -127,8 +128,9 @@ cw_status_t cw_get_with (cw_client_t *self, const void *key, size_t key_size,
                          cw_result_t *result)
 {
     assert (self && key && result);
-    return single_run (self, single_call (CW_GET, key, key_size, options), s_get_options (with),
-                       result);
+    call_report_t *report = call_report_begin (self, "get", key, key_size);
+    return call_report_end (report, single_run (self, single_call (CW_GET, key, key_size, options),
+                                                s_get_options (with), result));
 }
 
 cw_status_t cw_put (cw_client_t *self, const void *key, size_t key_size, const void *value,
@@ -150,9 +152,10 @@ cw_status_t cw_put_with (cw_client_t *self, const void *key, size_t key_size, co
                          const cw_put_options_t *with, cw_result_t *result)
 {
     assert (self && key && (value || value_size == 0));
+    call_report_t *report = call_report_begin (self, "put", key, key_size);
     cw_call_t call = single_call (CW_PUT, key, key_size, options);
     call.value = (cw_bytes_t){value, value_size};
-    return single_run (self, call, single_put_options (with), result);
+    return call_report_end (report, single_run (self, call, single_put_options (with), result));
 }
 
 cw_status_t cw_delete (cw_client_t *self, const void *key, size_t key_size,
@@ -166,30 +169,37 @@ cw_status_t cw_delete_with (cw_client_t *self, const void *key, size_t key_size,
                             cw_result_t *result)
 {
     assert (self && key);
+    call_report_t *report = call_report_begin (self, "delete", key, key_size);
     cw_call_options_t more = {WRITE_OPTIONS (with), .field = DATA_MEMBER (with, field)};
-    return single_run (self, single_call (CW_DELETE, key, key_size, options), more, result);
+    return call_report_end (
+        report, single_run (self, single_call (CW_DELETE, key, key_size, options), more, result));
 }
 
 cw_status_t cw_expire (cw_client_t *self, const void *key, size_t key_size, uint32_t seconds,
                        const cw_options_t *options)
 {
     assert (self && key);
-    return single_run (self, single_call (CW_EXPIRE, key, key_size, options),
-                       (cw_call_options_t){.ttl = seconds}, NULL);
+    call_report_t *report = call_report_begin (self, "expire", key, key_size);
+    return call_report_end (report,
+                            single_run (self, single_call (CW_EXPIRE, key, key_size, options),
+                                        (cw_call_options_t){.ttl = seconds}, NULL));
 }
 
 cw_status_t cw_persist (cw_client_t *self, const void *key, size_t key_size,
                         const cw_options_t *options)
 {
     assert (self && key);
-    return single_run (self, single_call (CW_PERSIST, key, key_size, options),
-                       (cw_call_options_t){0}, NULL);
+    call_report_t *report = call_report_begin (self, "persist", key, key_size);
+    return call_report_end (report,
+                            single_run (self, single_call (CW_PERSIST, key, key_size, options),
+                                        (cw_call_options_t){0}, NULL));
 }
 
 cw_status_t cw_ttl (cw_client_t *self, const void *key, size_t key_size,
                     const cw_options_t *options, const cw_get_options_t *with, uint32_t *seconds)
 {
     assert (self && key && seconds);
+    call_report_t *report = call_report_begin (self, "ttl", key, key_size);
     cw_result_t result = {0};
     cw_times_t times = {0};
     cw_status_t status = single_run (self, single_call (CW_TTL, key, key_size, options),
@@ -198,7 +208,7 @@ cw_status_t cw_ttl (cw_client_t *self, const void *key, size_t key_size,
     *seconds = (uint32_t) ((times.ttl_ms + 999) / 1000);
     cw_times_clear (&times);
     cw_result_clear (&result);
-    return status;
+    return call_report_end (report, status);
 }
 
 cw_status_t cw_add (cw_client_t *self, const void *key, size_t key_size, int64_t amount,
@@ -211,6 +221,7 @@ cw_status_t cw_add_with (cw_client_t *self, const void *key, size_t key_size, in
                          const cw_options_t *options, const cw_add_options_t *with, int64_t *count)
 {
     assert (self && key);
+    call_report_t *report = call_report_begin (self, "add", key, key_size);
     cw_call_options_t more = {.amount = amount,
                               .ttl = DATA_MEMBER (with, ttl),
                               .field = DATA_MEMBER (with, field),
@@ -221,7 +232,7 @@ cw_status_t cw_add_with (cw_client_t *self, const void *key, size_t key_size, in
     if (count)
         cw_count (&result, count);
     cw_result_clear (&result);
-    return status;
+    return call_report_end (report, status);
 }
 
 cw_call_options_t single_write_options (const cw_change_t *changes, size_t count,
@@ -240,6 +251,8 @@ cw_status_t cw_write (cw_client_t *self, const void *key, size_t key_size,
                       const cw_write_options_t *with, cw_result_t *result)
 {
     assert (self && key);
-    return single_run (self, single_call (CW_WRITE, key, key_size, options),
-                       single_write_options (changes, count, with), result);
+    call_report_t *report = call_report_begin (self, "write", key, key_size);
+    return call_report_end (report,
+                            single_run (self, single_call (CW_WRITE, key, key_size, options),
+                                        single_write_options (changes, count, with), result));
 }

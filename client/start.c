@@ -35,10 +35,12 @@ static void s_finish (loop_task_t *task, bool dropped)
     started_t *self = (started_t *) task;
     const char *error = self->error ? self->error : "";
     if (dropped) {
+        call_report_drop (task->report);
         dispatch_clear (&self->job.job.job);
         call_job_clear (&self->job);
     } else {
         call_set_error (self->client, self->reason, error);
+        call_report_end (task->report, self->job.call->status);
         self->done (self->argument, self->job.call, error);
     }
     free (self->error);
@@ -55,6 +57,8 @@ void cw_start (cw_client_t *client, cw_call_t *call, const cw_call_options_t *wi
                         .client = client,
                         .done = done,
                         .argument = argument};
+    self->task.report =
+        call_report_new (client, data_op_name (call->op), call->key.data, call->key.size);
     dispatch_t *job = &self->job.job.job;
     job->timeout_ms = call_timeout_ms (client, call->options.timeout_ms);
     job->quorum = call_quorum (client, CW_QUORUM_LOCAL);

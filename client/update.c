@@ -5,6 +5,7 @@
  *  reach equal values, which count as one.
  */
 #include "blocking.h"
+#include "call_report.h"
 #include "process.h"
 #include "single.h"
 
@@ -145,6 +146,7 @@ cw_status_t cw_update_with (cw_client_t *self, const void *key, size_t key_size,
                             const cw_put_options_t *with, cw_result_t *result)
 {
     assert (self && key && merge);
+    call_report_t *report = call_report_begin (self, "update", key, key_size);
     PROCESS_DEFER_CANCEL;
     update_t update = {.client = self,
                        .key = key,
@@ -179,5 +181,5 @@ cw_status_t cw_update_with (cw_client_t *self, const void *key, size_t key_size,
     }
     cw_result_clear (&update.seen);
     cw_result_clear (&update.wrote);
-    return status;
+    return call_report_end (report, status);
 }

@@ -63,6 +63,7 @@ typedef struct {
     /* With a schema, after CW_OK and CW_NOT_FOUND: pass it to data_conclude before all else. */
     data_request_t *decoded;
     uint32_t rest_ms; /* after CW_OVERLOADED, as retry_rest_ms */
+    const char *node; /* the endpoint of the last try */
 } dispatch_outcome_t;
 
 /*  Borrows the client, which makes no other calls meanwhile. */

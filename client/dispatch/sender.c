@@ -71,6 +71,7 @@ bool sender_send (dispatcher_t *self, dispatch_t *job, request_t *request, uint6
         MAX (link->watch.pinned_until_ms, s_pin_ms (self, job, request, now_ms));
     self->client->traffic.resends += job->sent;
     job->sent = true;
+    job->sent_count++;
     job->try.sent_us = now_us;
     job->try.id = self->client->id;
     job->try.began_ms = now_ms;

@@ -170,6 +170,7 @@ static void s_take (void *argument, dispatch_t *job, const dispatch_outcome_t *o
     if (self->is_aborting && (told.status == CW_NO_NODE || told.status == CW_TIMEOUT))
         told.message = DESTROYED;
     s_note_size (self, (loop_job_t *) job, outcome);
+    call_report_add_tries (task->report, job->sent_count, outcome->node);
     task->take (task->argument, job, &told);
     if (--task->open > 0)
         return;

@@ -371,6 +371,7 @@ void loop_run (cw_client_t *client, loop_task_t *task)
     PROCESS_DEFER_CANCEL;
     loop_t *self = client->loop;
     sem_init (&task->wake, 0, 0);
+    task->report = call_report_current (client);
     task->came_ms = clock_now_ms ();
     s_lock (self);
     s_submit (self, task);
@@ -482,6 +483,7 @@ loop_t *loop_new (cw_client_t *client)
     self->bell = -1;
     process_lock_init (&self->engine_lock);
     process_lock_init (&self->lock);
+    process_lock_init (&client->hook_lock);
     engine_init (&self->engine, client);
     s_init_lists (self);
     return self;
@@ -516,10 +518,12 @@ bool loop_destroy (loop_t **self_p)
         s_finish (self);
     }
     self->phase = LOOP_IS_GONE;
+    cw_client_t *client = self->engine.sets.client;
     engine_clear (&self->engine);
     s_close_descriptors (self);
     buffer_clear (&self->events.sentences);
     s_leave (self);
+    process_lock_clear (&client->hook_lock);
     *self_p = NULL;
     return true;
 }

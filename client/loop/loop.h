@@ -14,6 +14,7 @@
 
 #include <semaphore.h>
 
+#include "client/call_report.h"
 #include "connection_sets.h"
 #include "reply_sizes.h"
 
@@ -47,6 +48,7 @@ struct loop_task {
     size_t answer_bytes;  /* likewise, for a batch */
     /* For loop_start: tells the program, unless the task is `dropped`, and frees the task. */
     void (*finish) (loop_task_t *self, bool dropped);
+    call_report_t *report; /* It gets the tries, and may be NULL. loop_run sets it by itself. */
 
     /* Set by loop_add: */
     queue_t jobs;        /* that have yet to be started */

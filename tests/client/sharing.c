@@ -1,5 +1,5 @@
-/*  sharing.c - what cartwheel.h promises to threads that share a client, one scene for each promise.
- *  See stage.h.
+/*  sharing.c - what cartwheel.h promises to threads that share a client, one scene for each
+ *  promise. See stage.h.
  */
 #include <dirent.h>
 #include <stdatomic.h>
@@ -150,6 +150,103 @@ static void s_quorums (cw_client_t **client_p, const char *)
     stage_order ("expect each"); /* The update has begun before the change. */
     s_use (client);
     stage_order ("expect local");
+}
+
+/* ---- the hook ---- */
+
+static thread_local char s_told[1024];
+
+/*  Notes each call as OP:KEY:STATUS, and then `+` if it was sent. */
+static void s_hook (void *endpoints, const cw_report_t *report)
+{
+    size_t end = strlen (s_told);
+    snprintf (s_told + end, sizeof s_told - end, "%s:%.*s:%s%s ", report->op,
+              (int) report->key.size, (const char *) report->key.data,
+              cw_status_name (report->status), report->tries > 0 ? "+" : "");
+    EXPECT (report->tries > 0 ? strstr (endpoints, report->node) && report->duration_us > 0
+                              : !report->node,
+            "%s has its node", s_told);
+    EXPECT (strcmp (report->op, "set") != 0 || report->tries >= 2, "a set reads and writes");
+}
+
+static void s_expect_told (const char *calls)
+{
+    EXPECT (strcmp (s_told, calls) == 0, "the hook got `%s`, not `%s`", s_told, calls);
+    *s_told = 0;
+}
+
+static int s_merge_with_call (void *client, const cw_bytes_t *, size_t, cw_bytes_t *merged)
+{
+    cw_exists (client, "inner", 5);
+    return s_make_merged (nullptr, nullptr, 0, merged);
+}
+
+static int s_go_on (void *, const void *, size_t)
+{
+    return 0;
+}
+
+static void s_note_done (void *is_done, cw_call_t *call, const char *)
+{
+    cw_result_clear (&call->result);
+    *(bool *) is_done = true;
+}
+
+static void *s_be_told (void *client)
+{
+    cw_exists (client, "inner", 5);
+    s_expect_told ("exists:inner:not_found+ ");
+    return nullptr;
+}
+
+static void s_hooks (cw_client_t **client_p, const char *endpoints)
+{
+    cw_client_t *client = *client_p;
+    cw_result_t result = {};
+    cw_reply_t reply = {};
+    cw_set_hook (client, s_hook, (void *) endpoints);
+    cw_set (client, "h", 1, "h", 1);
+    cw_get (client, "h", 1, nullptr, &result);
+    cw_delete (client, result.values->data, 1, &(cw_options_t){.context = result.context}, &result);
+    cw_put (client, "h", 1, "", 0, nullptr, nullptr);
+    cw_expire (client, "h", 1, 600, nullptr);
+    cw_ttl (client, "h", 1, nullptr, nullptr, &(uint32_t){0});
+    cw_persist (client, "h", 1, nullptr);
+    cw_add (client, "h", 1, 1, nullptr, nullptr);
+    s_expect_told ("set:h:ok+ get:h:ok+ delete:h:ok+ put:h:ok+ expire:h:ok+ ttl:h:ok+ "
+                   "persist:h:ok+ add:h:ok+ ");
+    const cw_change_t change = {.op = CW_PUT, .field = stage_text ("m")};
+    cw_write (client, "h", 1, &change, 1, nullptr, nullptr, nullptr);
+    cw_set_fields (client, "h", 1, &change, 1, nullptr, nullptr, nullptr);
+    cw_each_member (client, "h", 1, nullptr, s_go_on, nullptr);
+    cw_member_exists (client, "h", 1, "m", 1);
+    cw_remove_member (client, "h", 1, "m", 1);
+    cw_field_exists (client, "h", 1, "", 0);
+    cw_remove_field (client, "h", 1, "m", 1);
+    cw_remove_key (client, "h", 1);
+    s_expect_told (
+        "write:h:ok+ set_fields:h:ok+ each_member:h:ok+ member_exists:h:ok+ remove_member:h:ok+ "
+        "field_exists:h:bad_request remove_field:h:not_found+ remove_key:h:ok+ ");
+    cw_update (client, "i", 1, s_merge_with_call, client, nullptr, nullptr);
+    cw_update_atomic (client, "i", 1, s_make_merged, nullptr, nullptr, nullptr, nullptr);
+    cw_create (client, "i", 1, "", 0, nullptr, nullptr, nullptr);
+    cw_each_key (client, "", 0, s_go_on, nullptr);
+    cw_ping (client, &reply);
+    cw_backup (client, "relative", &reply);
+    s_expect_told (
+        "exists:inner:not_found+ update:i:ok+ update_atomic:i:ok+ create:i:changed+ each_key::ok+ "
+        "ping::ok+ backup::bad_request ");
+    cw_call_t calls[2] = {{.op = CW_SET, .key = stage_text ("j")}, {.op = CW_GET}};
+    cw_many (client, calls, 2);
+    bool is_done = false;
+    cw_start (client, calls, nullptr, s_note_done, &is_done);
+    s_in_thread (s_be_told, client);
+    while (!is_done && stage_is_readable (cw_fd (client), -1))
+        cw_process (client);
+    cw_set_hook (client, nullptr, nullptr);
+    s_use (client);
+    s_expect_told ("many::bad_request+ set:j:ok+ ");
+    cw_result_clear (&result);
 }
 
 /* ---- what threads share ---- */
@@ -391,6 +488,7 @@ int main (int argc, char **argv)
     static const stage_scene_t scenes[] = {{"errors", s_errors},
                                            {"quorums", s_quorums},
                                            {"connections", s_connections},
+                                           {"hook", s_hooks},
                                            {"hot key", s_hot_key},
                                            {"no thread", s_no_thread},
                                            {"learning", s_learning},

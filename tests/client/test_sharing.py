@@ -103,6 +103,9 @@ class Threads(Stage):
             relay.seen.clear()
         self.play("sharing", "quorums", relay.endpoint, {"expect each": lambda: expect(True), "expect local": lambda: expect(False)})
 
+    def test_the_hook_is_told_of_each_call_once(self):
+        self.play("sharing", "hook")
+
     def test_threads_share_connections(self):
         self.play("sharing", "connections")
 
