@@ -18,9 +18,11 @@ libclient_a_SOURCES = \
 	%D%/key_pager.c %D%/key_pager.h \
 	%D%/last_error.c %D%/last_error.h \
 	%D%/many.c %D%/many.h \
+	%D%/member_name.c %D%/member_name.h \
 	%D%/mode.h \
 	%D%/node_list.c %D%/node_list.h \
 	%D%/process.c %D%/process.h \
+	%D%/ranks.c \
 	%D%/result.c \
 	%D%/sets.c \
 	%D%/setup.c \

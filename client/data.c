@@ -156,14 +156,6 @@ void data_request_select (data_request_t *self, key_name_list_t names, bool narr
         GIVE (request, request, limit, 1);
 }
 
-bytes_t data_member_name (bytes_t field)
-{
-    const bytes_t prefix = bytes_text (DATA_MEMBER_PREFIX);
-    return bytes_begin (field, prefix)
-               ? bytes_view (field.data + prefix.size, field.size - prefix.size)
-               : field;
-}
-
 /* ---- the reply ---- */
 
 static cw_bytes_t *s_values (const value_list_t *list)

@@ -26,10 +26,6 @@ void data_request_add_options (data_request_t *self, const cw_call_options_t *mo
  *  the whole key. A `narrow` context omits the counters of other fields, so it suits only a write
  *  of the named ones (gateway-protocol.md, A part of a large key). */
 void data_request_select (data_request_t *self, key_name_list_t names, bool narrow);
-/*  The Redis gateway puts this before the name of a set's member (tools/common/redis_layout.h). */
-#define DATA_MEMBER_PREFIX "\xffs"
-/*  Returns a field's name without that prefix. */
-bytes_t data_member_name (bytes_t field);
 /*  Returns "get", "set" and so on, or "invalid" for a number that is no op. */
 const char *data_op_name (cw_op_t op);
 /*  Whether a call of this op needs a put_id. */

@@ -4,6 +4,7 @@
 
 #include "call_report.h"
 #include "client.h"
+#include "member_name.h"
 #include "messages/memory.h"
 #include "client/dispatch/prior_read.h"
 #include "process.h"
@@ -49,8 +50,8 @@ cw_status_t cw_each_member (cw_client_t *self, const void *key, size_t key_size,
     size_t count = status == CW_OK ? set.fields.count : 0;
     bytes_t *names = memory_new (count, sizeof *names);
     for (size_t i = 0; i < count; i++)
-        names[i] = data_member_name (
-            bytes_view (set.fields.items[i].name.data, set.fields.items[i].name.size));
+        names[i] = member_name_plain (MEMBER_OF_SET, bytes_view (set.fields.items[i].name.data,
+                                                                 set.fields.items[i].name.size));
     qsort (names, count, sizeof *names, s_by_name);
     for (size_t i = 0; i < count; i++)
         if ((i == 0 || !bytes_equal (names[i - 1], names[i])) &&
@@ -61,33 +62,14 @@ cw_status_t cw_each_member (cw_client_t *self, const void *key, size_t key_size,
     return call_report_end (report, status);
 }
 
-/*  Returns the fields that may hold a member: none, one or both of `names`. They borrow `room`. */
-static key_name_list_t s_spellings (bytes_t member, key_name_t names[2],
-                                    uint8_t room[LIMIT_FIELD_BYTES])
-{
-    key_name_list_t list = {.items = names};
-    const size_t skipped = sizeof DATA_MEMBER_PREFIX - 1;
-    if (member.size > 0 && member.size <= LIMIT_FIELD_BYTES &&
-        !bytes_begin (member, bytes_text (DATA_MEMBER_PREFIX)))
-        names[list.count++] = (key_name_t){.bytes = member};
-    if (member.size > LIMIT_FIELD_BYTES - skipped)
-        return list;
-    memcpy (room, DATA_MEMBER_PREFIX, skipped);
-    if (member.size > 0)
-        memcpy (room + skipped, member.data, member.size);
-    names[list.count++] = (key_name_t){.bytes = bytes_view (room, skipped + member.size)};
-    return list;
-}
-
 static cw_status_t s_find (cw_client_t *self, cw_call_t get, bytes_t member, bool removes)
 {
     set_t set = {0};
-    key_name_t names[2];
-    uint8_t room[LIMIT_FIELD_BYTES];
+    member_spellings_t room;
     cw_quorum_t quorum = call_quorum (self, CW_QUORUM_LOCAL);
-    cw_status_t status =
-        single_read_fields (self, get, (cw_call_options_t){.fields = &set.fields, .quorum = quorum},
-                            s_spellings (member, names, room), &set.result);
+    cw_status_t status = single_read_fields (
+        self, get, (cw_call_options_t){.fields = &set.fields, .quorum = quorum},
+        member_name_spellings (MEMBER_OF_SET, member, &room), NULL, &set.result);
     status = s_judge (self, status, &set, "the key has no such member");
     cw_change_t deletes[2];
     size_t count = 0;

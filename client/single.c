@@ -17,6 +17,7 @@ typedef struct {
     replace_t *replace;
     absence_t *absence;
     const key_name_list_t *names;
+    const rank_span_list_t *spans;
 } extras_t;
 
 static cw_status_t s_run (cw_client_t *self, cw_call_t what, cw_call_options_t more,
@@ -38,6 +39,8 @@ static cw_status_t s_run (cw_client_t *self, cw_call_t what, cw_call_options_t m
         data_request_add_options (&prepared, &more);
         if (extras.names)
             data_request_select (&prepared, *extras.names, true);
+        if (extras.spans)
+            GIVE (request, &prepared.call.request, ranks, *extras.spans);
         if (what.op == CW_WRITE)
             GIVE (request, &prepared.call.request, changes, changes);
         prepared.call.replace = replace;
@@ -69,9 +72,10 @@ cw_status_t single_replace (cw_client_t *self, cw_call_t what, cw_call_options_t
 }
 
 cw_status_t single_read_fields (cw_client_t *self, cw_call_t get, cw_call_options_t more,
-                                key_name_list_t names, cw_result_t *result)
+                                key_name_list_t names, const rank_span_list_t *spans,
+                                cw_result_t *result)
 {
-    return s_run (self, get, more, (extras_t){.names = &names}, result);
+    return s_run (self, get, more, (extras_t){.names = &names, .spans = spans}, result);
 }
 
 cw_status_t single_read_before (cw_client_t *self, cw_call_t get, cw_call_options_t more,

@@ -13,9 +13,11 @@ cw_status_t single_run (cw_client_t *self, cw_call_t what, cw_call_options_t mor
  *  calls replace_init, and frees `replace->context` afterwards. */
 cw_status_t single_replace (cw_client_t *self, cw_call_t what, cw_call_options_t more,
                             replace_t *replace, cw_result_t *result);
-/*  Runs a narrow get of the named fields (data_request_select). */
+/*  Runs a narrow get of the named fields (data_request_select), and of those in `spans`. With
+ *  spans, which may be none, each field has its rank. */
 cw_status_t single_read_fields (cw_client_t *self, cw_call_t get, cw_call_options_t more,
-                                key_name_list_t names, cw_result_t *result);
+                                key_name_list_t names, const rank_span_list_t *spans,
+                                cw_result_t *result);
 /*  Runs the get before a write that the caller makes, and notes its `absence` in `read`. */
 cw_status_t single_read_before (cw_client_t *self, cw_call_t get, cw_call_options_t more,
                                 prior_read_t *read, cw_result_t *result);

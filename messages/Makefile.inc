@@ -34,6 +34,7 @@ libmessages_a_SOURCES = \
 	%D%/reason.c %D%/reason.h \
 	%D%/record_field.c %D%/record_field.h \
 	%D%/request.c %D%/request.h \
+	%D%/score.c %D%/score.h \
 	%D%/secret_text.c %D%/secret_text.h \
 	%D%/skim.c %D%/skim.h \
 	%D%/status.c %D%/status.h \

@@ -17,12 +17,6 @@ static void s_sell (cw_client_t *till, const char *key, const char *title, int64
     example_check (till, cw_add_with (till, key, strlen (key), copies, NULL, &with, NULL));
 }
 
-static int s_by_sales (const void *a, const void *b)
-{
-    const cw_field_t *one = a, *other = b;
-    return (one->sum < other->sum) - (one->sum > other->sum);
-}
-
 int main (void)
 {
     char key[EXAMPLE_KEY_CHARS];
@@ -34,18 +28,18 @@ int main (void)
     s_sell (kiosk, key, "Emma", 4);
     s_sell (shop, key, "Dracula", -1); /* a return */
 
-    cw_result_t result = {0};
-    cw_fields_t books = {0};
-    const cw_get_options_t all = {.size = sizeof all, .fields = &books};
-    example_check (shop, cw_get_with (shop, key, strlen (key), NULL, &all, &result));
-    qsort (books.items, books.count, sizeof *books.items, s_by_sales);
-    for (const cw_field_t *book = books.items; book < books.items + books.count; book++)
-        printf ("%lld %.*s\n", (long long) book->sum, (int) book->name.size,
-                (const char *) book->name.data);
+    cw_top_t top = {0};
+    example_check (shop, cw_top (shop, key, strlen (key), 10, NULL, &top));
+    for (size_t i = 0; i < top.count; i++)
+        printf ("%.0f %.*s\n", top.items[i].score, (int) top.items[i].name.size,
+                (const char *) top.items[i].name.data);
+    size_t rank;
+    example_check (shop, cw_rank (shop, key, strlen (key), "Dracula", 7, NULL, &rank));
+    if (rank == 0)
+        puts ("Dracula has taken the lead");
     /* A reset: a sale at the same moment would stay. */
     example_check (shop, cw_remove_key (shop, key, strlen (key)));
-    cw_fields_clear (&books);
-    cw_result_clear (&result);
+    cw_top_clear (&top);
     cw_destroy (&shop);
     cw_destroy (&kiosk);
     return 0;

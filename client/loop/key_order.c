@@ -11,6 +11,7 @@
 #include <sys/param.h>
 #include <xxhash.h>
 
+#include "client/member_name.h"
 #include "messages/memory.h"
 
 #define BUCKETS_COUNT 64u /* at first; a power of 2 */
@@ -184,7 +185,7 @@ static claim_mode_t s_key_mode (const loop_job_t *job)
 
 static void s_claim_field (key_order_t *self, call_turn_t *turn, bytes_t field, bool adds)
 {
-    uint64_t hash = s_hash (data_member_name (field), turn->claims->line->hash);
+    uint64_t hash = s_hash (member_name_plain (MEMBER_OF_SET, field), turn->claims->line->hash);
     s_claim (turn, s_open_line (self, hash), adds ? CLAIM_ADD : CLAIM_ALONE);
 }
 

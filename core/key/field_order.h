@@ -7,7 +7,7 @@
 #define CARTWHEEL_FIELD_ORDER_H
 
 #include "field_map.h"
-#include "score.h"
+#include "messages/score.h"
 
 /*  Zeroed, it is not made yet. It borrows from the map's state, and holds until a version of that
  *  expires. */

@@ -236,6 +236,11 @@ static void s_hooks (cw_client_t **client_p, const char *endpoints)
     s_expect_told (
         "exists:inner:not_found+ update:i:ok+ update_atomic:i:ok+ create:i:changed+ each_key::ok+ "
         "ping::ok+ backup::bad_request ");
+    cw_top_t top = {};
+    cw_top (client, "h", 1, 1, nullptr, &top);
+    cw_rank (client, "h", 1, "m", 1, nullptr, &(size_t){0});
+    s_expect_told ("top:h:ok+ rank:h:not_found+ ");
+    cw_top_clear (&top);
     cw_call_t calls[2] = {{.op = CW_SET, .key = stage_text ("j")}, {.op = CW_GET}};
     cw_many (client, calls, 2);
     bool is_done = false;

@@ -228,7 +228,7 @@ class Rights(harness.Case):
                 ask(self.tokens["all"], "PUT", "/keys/" + quoted, b"1")
                 for op, method, path, body in (("put", "PUT", "/keys/%s", b"1"), ("get", "GET", "/keys/%s", None),
                                                ("add", "POST", "/keys/%s", None), ("ttl", "GET", "/ttl/%s", None),
-                                               ("write", "PATCH", "/keys/%s", b'[{"op": "add"}]'),
+                                               ("get", "GET", "/top/%s", None), ("write", "PATCH", "/keys/%s", b'[{"op": "add"}]'),
                                                ("persist", "DELETE", "/ttl/%s", None), ("delete", "DELETE", "/keys/%s", None)):
                     code, said = ask(token, method, path % quoted, body)
                     self.assertTrue(code < 400 if may(name, op, key) else code == 403, (name, op, key, code, said))

@@ -16,4 +16,5 @@ libtools_a_SOURCES += \
 	%D%/resp.c %D%/resp.h \
 	%D%/secret_line.c %D%/secret_line.h \
 	%D%/secret_places.c %D%/secret_places.h \
-	%D%/timestamp.c %D%/timestamp.h
+	%D%/timestamp.c %D%/timestamp.h \
+	%D%/top_json.c %D%/top_json.h

@@ -1,12 +1,12 @@
 /*  redis_score.h - the scores of Redis's sorted sets, and the bounds of their ranges; pure.
  *
  *  A score is stored as a value in digits, plus a counter that takes the whole increments
- *  (core/key/score.h). Texts are read and printed as by Redis 7.0.
+ *  (messages/score.h). Texts are read and printed as by Redis 7.0.
  */
 #ifndef CARTWHEEL_REDIS_SCORE_H
 #define CARTWHEEL_REDIS_SCORE_H
 
-#include "core/key/score.h"
+#include "messages/score.h"
 
 #define REDIS_SCORE_BYTES 32u
 

@@ -1,6 +1,6 @@
 """ranks.py - `top` and `rank`: the node orders a key's fields by their scores, and sends only those asked for.
 
-A score is read as in core/key/score.h. The table "ranks" of tests/client/cases.json has examples.
+A score is read as in messages/score.h. The table "ranks" of tests/client/cases.json has examples.
 """
 from __future__ import annotations
 

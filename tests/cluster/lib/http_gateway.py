@@ -17,7 +17,7 @@ seen = collections.defaultdict(set)  # (path, method) of the document: codes
 
 def template(path):
     bare = path.partition("?")[0]
-    return harness.re.sub(r"^(/keys/|/ttl/).*", r"\1{key}", bare)
+    return harness.re.sub(r"^(/keys/|/ttl/|/top/|/rank/).*", r"\1{key}", bare)
 
 
 def quoted(key):

@@ -9,4 +9,5 @@ libtools_a_SOURCES += \
 	%D%/cmd_inspect.c \
 	%D%/cmd_keys.c \
 	%D%/cmd_put.c \
+	%D%/cmd_rank.c \
 	%D%/cmd_write.c

@@ -11,6 +11,7 @@ libtools_a_SOURCES += \
 	%D%/health_checks.c %D%/health_checks.h \
 	%D%/input.c %D%/input.h \
 	%D%/json_items.c %D%/json_items.h \
+	%D%/key_ranks.c \
 	%D%/key_ttl.c \
 	%D%/list_keys.c \
 	%D%/patch_key.c \

@@ -83,6 +83,8 @@ void count_begin (exchange_t *self);
 void patch_begin (exchange_t *self);
 /*  /ttl/KEY: GET, PUT, DELETE. */
 void ttl_begin (exchange_t *self);
+/*  GET /top/KEY and GET /rank/KEY. */
+void ranks_begin (exchange_t *self);
 /*  /keys: the keys with a prefix, page by page. */
 void listing_begin (exchange_t *self);
 /*  POST /keys: many gets, puts, deletes and adds. */

@@ -35,7 +35,8 @@ typedef struct {
 #define ON_KEY (ON_GET | ON_PUT | ON_DELETE | ON_ADD)
 #define ON_END (ON_EXPIRE | ON_PERSIST)
 #define ON_QUORUM (ON_KEY | ON_BULK | ON_PATCH | ON_EXPIRY)
-#define ON_READ (ON_GET | ON_LIST | ON_WATCH | ON_INFO | ON_TTL | ON_EXPIRY)
+#define ON_LOOK (ON_TTL | ON_TOP | ON_RANK) /* other reads of one key than ON_GET */
+#define ON_READ (ON_GET | ON_LIST | ON_WATCH | ON_INFO | ON_LOOK | ON_EXPIRY)
 #define ON_CALL (ON_CALL_GET | ON_CALL_PUT | ON_CALL_DELETE | ON_CALL_ADD)
 #define ON_CHANGE (ON_CHANGE_PUT | ON_CHANGE_DELETE | ON_CHANGE_ADD)
 #define ON_JSON (ON_CALL | ON_CHANGE)
@@ -66,17 +67,18 @@ static const row_t s_rows[] = {
     {"atomic", FLAG, ON_GET | ON_PUT | ON_DELETE | ON_PATCH, .max = 1},
     {"persist", FLAG, ON_PATCH, .max = 1},
     {"amount", NUMBER, ON_ANY_ADD, .min = -LIMIT_COUNT_MAX, .max = LIMIT_COUNT_MAX},
-    {"r", NUMBER, ON_QUORUM | ON_TTL, .min = 1, .max = LIMIT_REPLICAS},
+    {"r", NUMBER, ON_QUORUM | ON_LOOK, .min = 1, .max = LIMIT_REPLICAS},
     {"w", NUMBER, ON_QUORUM | ON_END, .min = 1, .max = LIMIT_REPLICAS, .ignored_on = ON_READ},
-    {"strict", FLAG, ON_QUORUM | ON_TTL | ON_END, .max = 1},
-    {"quorum", BYTES, ON_QUORUM | ON_TTL | ON_END | ON_LIST, .max = INT64_MAX},
-    {"timeout", NUMBER, ON_KEY | ON_TTL | ON_END, .min = 1, .max = 60000,
+    {"strict", FLAG, ON_QUORUM | ON_LOOK | ON_END, .max = 1},
+    {"quorum", BYTES, ON_QUORUM | ON_LOOK | ON_END | ON_LIST, .max = INT64_MAX},
+    {"timeout", NUMBER, ON_KEY | ON_LOOK | ON_END, .min = 1, .max = 60000,
      .ignored_on = ON_LIST | ON_BULK},
     {"prefix", BYTES, ON_LIST | ON_WATCH | ON_PREFIXES, .max = LIMIT_KEY_BYTES},
     {"all", FLAG, ON_WATCH, .max = 1},
     {"ready", FLAG, ON_WATCH, .max = 1},
     {"after", BYTES, ON_LIST, .max = INT64_MAX},
-    {"limit", NUMBER, ON_LIST, .min = 1, .max = LIMIT_HTTP_KEYS_COUNT},
+    {"limit", NUMBER, ON_LIST | ON_TOP, .min = 1, .max = LIMIT_HTTP_KEYS_COUNT},
+    {"name", BYTES, ON_RANK, .max = LIMIT_FIELD_BYTES},
     {"_", BYTES, .ignored_on = ON_ALL},
 
     {"If-Match", HEADER, ON_PUT | ON_DELETE | ON_PATCH,

@@ -31,6 +31,8 @@ enum {
     ON_PERSIST = 1 << 9,
     ON_INFO = 1 << 10, /* a read without parameters, such as /ping */
     ON_WATCH = 1 << 22,
+    ON_TOP = 1 << 26,
+    ON_RANK = 1 << 27,
     /* A call in the body of ON_BULK. */
     ON_CALL_GET = 1 << 11,
     ON_CALL_PUT = 1 << 12,

@@ -12,6 +12,7 @@ import harness
 from callers import BUILD
 from cluster import Cluster, ask, seeds_all
 from commands import ABSENT, DONE, REFUSED, USAGE, Ran, environment, start
+from sources import SOURCE
 
 SCENES = os.path.join(BUILD, "tests/client/scenes")
 TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ"
@@ -39,6 +40,31 @@ class KeyCommands(harness.Case):
 
     def expect_ttl(self, words, seconds):
         self.assertIn(int(self.command("ttl " + words)), range(seconds - 300, seconds + 1))
+
+    def test_the_ranks_of_all_clients(self):
+        """The command shows what cw_top and cw_rank return."""
+        with open(os.path.join(SOURCE, "tests/client/cases.json"), encoding="utf-8") as file:
+            rows = json.load(file)["ranks"]
+        for number, row in enumerate(rows):
+            key = "ranks%d" % number
+            for table, op, member in ("values", "put", "value"), ("counts", "add", "amount"):
+                for name, given in row.get(table, {}).items():
+                    field = {"field": name.encode("latin-1")} if name else {}
+                    self.assertEqual(ask(self.cluster[0], op=op, key=key, **field, **{member: given})["status"], "ok")
+            for count, wanted in row["top"]:
+                top = json.loads(self.command("rank %s --json --top %d" % (key, count)))["top"]
+                self.assertEqual([[one["name"], one["score"]] for one in top], wanted, row["name"])
+            for name, rank in row["rank"].items():
+                self.assertEqual(self.command("rank " + key, name, status=ABSENT if rank is None else DONE),
+                                 "" if rank is None else "%d\n" % rank, row["name"])
+
+    def test_a_printed_name_has_its_rank(self):
+        for name, value in (b"a\tb", "0.1"), (b"c", "12345678901.5"):
+            ask(self.cluster[0], op="put", key="printed", field=name, value=value)
+        self.assertEqual(self.command("rank printed"), "c\t12345678901.5\na\\x09b\t0.1\n")
+        self.assertEqual(json.loads(self.command("rank printed --json"))["top"][0]["score"], 12345678901.5)
+        self.assertEqual(json.loads(self.command(r"rank printed a\x09b --json")), {"rank": 1})
+        self.command("rank printed c --top 1", status=USAGE, err="either")
 
     def test_the_end_of_a_key(self):
         for line in ("ttl end", "expire end 1h", "persist end"):

@@ -32,7 +32,7 @@ from sources import SOURCE
 
 TOKEN = "0123456789abcdef-a.b"
 METHODS = {"/keys/{key}": ("get", "head", "put", "delete", "post", "patch"), "/ttl/{key}": ("get", "put", "delete"),
-           "/keys": ("get", "post"), "/watch": ("get",), "/ping": ("get", "head", "options"),
+           "/top/{key}": ("get",), "/rank/{key}": ("get",), "/keys": ("get", "post"), "/watch": ("get",), "/ping": ("get", "head", "options"),
            "/ready": ("get", "head", "options"), "/openapi.json": ("get",)}
 # An answer that takes a server with hundreds of MB of values under way.
 RARE = {("/keys", "post", 503)}
@@ -223,7 +223,7 @@ class Http(ClusterCase):
             self.expect(403, method, path, Origin="http://evil.example")
             self.expect(403, method, path, Origin="null")
             self.expect(403, method, path, Sec_Fetch_Site="cross-site")
-            self.expect(400 if path.startswith(("/keys", "/ttl", "/watch")) else 200, method, path + "?unknown=1")
+            self.expect(400 if path.startswith(("/keys", "/ttl", "/top", "/rank", "/watch")) else 200, method, path + "?unknown=1")
             self.expect(400, method, path, Content_MD5="AAAA")
         self.expect(404, "GET", "/keys/own", Origin=self.http.url, Sec_Fetch_Site="same-origin", Host=self.http.url[7:])
         for method in METHODS["/keys/{key}"]:
@@ -264,6 +264,17 @@ class Http(ClusterCase):
                         for wrong in ({}, {"Authorization": "Bearer " + TOKEN[:-1]}, {"Authorization": TOKEN}):
                             self.assertEqual(guarded.ask(method, where, **wrong)[0], 401)
                     self.assertEqual(guarded.ask("GET", "/keys/k", Authorization="Bearer " + TOKEN, Host="any.example")[0], 404)
+
+    def test_ranks(self):
+        self.assertEqual(self.http.json("GET", "/top/books"), {"top": []})
+        self.http.json("PATCH", "/keys/books", [{"op": "add", "field": "book %d" % number, "amount": number} for number in range(1, 12)])
+        self.expect(201, "PUT", "/keys/books?field=%FFz%FF", "7.5")
+        self.assertEqual([one["score"] for one in self.http.json("GET", "/top/books")["top"]], [11, 10, 9, 8, 7.5, 7, 6, 5, 4, 3])
+        self.assertEqual(self.http.json("GET", "/top/books?limit=5")["top"][3:],
+                         [{"name": "book 8", "score": 8}, {"name": {"base64": "/w=="}, "score": 7.5}])
+        self.assertEqual([self.http.json("GET", "/rank/books?name=" + name) for name in ("book+11", "%FF")], [{"rank": 0}, {"rank": 4}])
+        for code, path in (404, "/rank/books?name=none"), (400, "/rank/books"), (414, "/top/" + "k" * 1025), (414, "/rank/" + "k" * 1025):
+            self.expect(code, "GET", path)
 
     def test_counts(self):
         self.assertEqual([self.http.json("POST", "/keys/sold" + more)["count"] for more in ("", "?amount=41", "?amount=-2")], [1, 42, 40])
@@ -352,7 +363,7 @@ class Http(ClusterCase):
             for status, code in codes.items():
                 node.script = [status]
                 for method, path in (("GET", "/keys/k"), ("HEAD", "/keys/k"), ("GET", "/keys?after=AAAAAQAAAAA"), ("GET", "/ping"),
-                                     ("HEAD", "/ping"), ("OPTIONS", "/ping"), ("GET", "/ttl/k")):
+                                     ("HEAD", "/ping"), ("OPTIONS", "/ping"), ("GET", "/ttl/k"), ("GET", "/top/k"), ("GET", "/rank/k?name=n")):
                     self.assertEqual(told.ask(method, path)[0], code, (method, path, status))
             tag = '"Yw.0123456789abcdef"'  # of the context "c"
             for status, code in {**codes, **more}.items():

@@ -4,7 +4,7 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "messages/memory.h"
+#include "memory.h"
 
 #define SHORT_BYTES 32u
 

@@ -1,12 +1,12 @@
 /*  score.h - the number by which a field is ranked: its value in digits, plus its counter.
  *
- *  A score is a double, and never NaN. Texts are read as by Redis 7.0. Nodes and Redis gateways
- *  both use these functions, so they agree on the order of a sorted set.
+ *  A score is a double, and never NaN. Texts are read as by Redis 7.0. Nodes, Redis gateways and
+ *  the C library use these functions, so they agree on the order of a sorted set.
  */
 #ifndef CARTWHEEL_SCORE_H
 #define CARTWHEEL_SCORE_H
 
-#include "messages/bytes.h"
+#include "bytes.h"
 
 /*  Refuses blanks, NaN, and a number that would round to 0 or to infinity. */
 bool score_read (bytes_t text, double *score);
