@@ -92,6 +92,11 @@ bool cw_has_fields (const cw_result_t *result)
     return data_read_got (result).has_fields;
 }
 
+bool cw_is_catching_up (const cw_result_t *result)
+{
+    return data_read_got (result).catching_up;
+}
+
 /*  One for each of `count` values, however many the node has sent. */
 static cw_time_t *s_times (const value_times_list_t *list, size_t count)
 {

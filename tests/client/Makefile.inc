@@ -24,6 +24,7 @@ unit_tests += %D%/unit
 	%D%/test_process.c \
 	%D%/test_refusal_reason.c \
 	%D%/test_reply_sizes.c \
+	%D%/test_result.c \
 	%D%/test_retry.c \
 	%D%/test_routing_table.c \
 	%D%/test_short.c \
