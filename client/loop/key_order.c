@@ -52,6 +52,7 @@ typedef enum {
 
 struct key_order_turn {
     turn_kind_t kind;
+    size_t bytes;       /* of its memory */
     loop_tasks_t tasks; /* that are not sent, in their order; several are like sets */
     size_t lacking;     /* claims that are not held */
     TAILQ_ENTRY (key_order_turn) link;
@@ -59,6 +60,27 @@ struct key_order_turn {
     size_t count;
     claim_t claims[]; /* The first one is on a key, or on a kind of set. */
 };
+
+/* ---- memory ---- */
+
+/*  Lines and most turns fit a block of this size. Many are freed at once, more than malloc
+ *  caches. */
+#define BLOCK_BYTES MAX (sizeof (line_t), sizeof (call_turn_t) + 2 * sizeof (claim_t))
+
+static void *s_allocate (key_order_t *self, size_t bytes)
+{
+    if (bytes <= BLOCK_BYTES && self->spares_count > 0)
+        return self->spares[--self->spares_count];
+    return memory_resize (NULL, 1, MAX (bytes, BLOCK_BYTES));
+}
+
+static void s_free (key_order_t *self, void *block, size_t bytes)
+{
+    if (bytes <= BLOCK_BYTES && self->spares_count < KEY_ORDER_SPARES_COUNT)
+        self->spares[self->spares_count++] = block;
+    else
+        free (block);
+}
 
 /* ---- lines ---- */
 
@@ -103,7 +125,7 @@ static line_t *s_open_line (key_order_t *self, uint64_t hash)
         s_grow (self);
     line_t **place = s_find (self, hash);
     if (!*place) {
-        *place = memory_resize (NULL, 1, sizeof **place);
+        *place = s_allocate (self, sizeof **place);
         **place = (line_t){hash, .waiting = TAILQ_HEAD_INITIALIZER ((*place)->waiting)};
         self->lines_count++;
     }
@@ -165,7 +187,7 @@ static void s_release (key_order_t *self, claim_t *claim)
         return;
     *s_find (self, line->hash) = line->next;
     self->lines_count--;
-    free (line);
+    s_free (self, line, sizeof *line);
 }
 
 /* ---- what a call claims ---- */
@@ -230,8 +252,9 @@ static bool s_are_like_sets (const loop_task_t *one, const loop_task_t *other)
 static call_turn_t *s_new_turn (key_order_t *self, turn_kind_t kind, loop_task_t *task,
                                 size_t claims)
 {
-    call_turn_t *turn = memory_resize (NULL, 1, sizeof *turn + claims * sizeof *turn->claims);
-    *turn = (call_turn_t){kind, .tasks = TAILQ_HEAD_INITIALIZER (turn->tasks)};
+    size_t bytes = sizeof (call_turn_t) + claims * sizeof (claim_t);
+    call_turn_t *turn = s_allocate (self, bytes);
+    *turn = (call_turn_t){kind, bytes, .tasks = TAILQ_HEAD_INITIALIZER (turn->tasks)};
     TAILQ_INSERT_TAIL (&turn->tasks, task, stage);
     TAILQ_INSERT_TAIL (&self->turns, turn, link);
     self->started_count += kind == TURN_STARTED;
@@ -245,7 +268,7 @@ static void s_end_turn (key_order_t *self, call_turn_t *turn)
     self->waiting -= turn->lacking > 0;
     self->started_count -= turn->kind == TURN_STARTED;
     TAILQ_REMOVE (&self->turns, turn, link);
-    free (turn);
+    s_free (self, turn, turn->bytes);
 }
 
 /*  Lets a set share the turn of the call before it, if that is a like set which waits. */
@@ -474,5 +497,7 @@ void key_order_clear (key_order_t *self)
             self->buckets[i] = line->next;
             free (line);
         }
+    while (self->spares_count > 0)
+        free (self->spares[--self->spares_count]);
     free (self->buckets);
 }

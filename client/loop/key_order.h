@@ -20,6 +20,7 @@
 /*  A blocking set waits for a like one so long at most, and for such a share of its time-out. */
 #define KEY_ORDER_PATIENCE_MS 50u
 #define KEY_ORDER_PATIENCE_SHARE 8u
+#define KEY_ORDER_SPARES_COUNT 256u /* freed blocks that are kept for further calls */
 
 typedef struct {
     /* The caller empties these lists of tasks, which are linked by their `stage`. */
@@ -35,6 +36,8 @@ typedef struct {
     size_t buckets_count, lines_count;
     TAILQ_HEAD (, key_order_turn) turns;
     STAILQ_HEAD (, key_order_turn) granted;
+    void *spares[KEY_ORDER_SPARES_COUNT];
+    size_t spares_count;
 } key_order_t;
 
 void key_order_init (key_order_t *self);
