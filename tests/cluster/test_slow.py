@@ -7,13 +7,15 @@ from pathlib import Path
 
 import harness
 from cluster import ClusterCase, ask
-from commands import DONE, REFUSED, USAGE, Ran
+from commands import DONE, REFUSED, USAGE, Ran, environment
 from harness import wait_for
 from secure import Secure, TokenClient, new_secret
 from sharded import Sharded, shard_of
 from subscriber import Subscriber
+from web_gateway import TOKEN, Web, token_file
 
 SECONDS = 60
+BEARER = {"Authorization": "Bearer " + TOKEN}
 # A preloaded library. While the file $STALL exists, each flush waits.
 STALL = """
 #include <poll.h>
@@ -105,6 +107,10 @@ class Slow(ClusterCase):
                 self.assertEqual((keys_of(reply), [one["op"] for one in reply["requests"] if "op" in one]), (keys, ["get"]))
             said = cluster.must("slow", token=tokens[name])
             self.assertIn("get salary (timeout)" if keys else "get (timeout)", said)
+            with Web(cluster[0], more=("--timeout", "20000", "--token", token_file(self)), env=environment(CARTWHEEL_TOKEN=tokens[name])) as page:
+                self.assertEqual(page.ask("/api/slow")[0], 401)
+                body = wait_for(lambda: next((body for code, _, body in [page.ask("/api/slow", headers=BEARER)] if code == 200), None), "the page", SECONDS)
+                self.assertEqual((b"salary" in body, json.loads(body)["nodes"]), (bool(keys), 2))
         ran = cluster.run("slow", token=tokens["shop"])
         self.assertEqual((ran.status, ran.out), (REFUSED, b""))
         self.assertIn("may not monitor", ran.err)

@@ -44,6 +44,7 @@ page_files = \
 	%D%/page/request.js \
 	%D%/page/ring.js \
 	%D%/page/safety.js \
+	%D%/page/slow.js \
 	%D%/page/store.js \
 	%D%/page/transfers.js \
 	%D%/page/users.js \

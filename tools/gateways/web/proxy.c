@@ -8,6 +8,7 @@
 #include "ttl_lookup.h"
 #include "members.h"
 #include "tools/commands/status/prefix_sample.h"
+#include "tools/commands/status/slow_list.h"
 #include "client/answer.h"
 #include "tools/cli/user_report.h"
 #include "messages/memory.h"
@@ -16,6 +17,7 @@
 #include "tools/commands/status/key_ranking.h"
 
 #define PROXY_THREADS_COUNT 4u
+#define PROXY_SLOW_COUNT 10u /* the slowest requests that the page shows */
 #define PROXY_LOOK_MS 20
 
 /* ---- the nodes that are asked ---- */
@@ -202,6 +204,25 @@ static void s_prefixes (exchange_t *exchange)
         s_submit_slow (exchange, s_list_prefixes);
 }
 
+/*  /api/slow: the slowest requests, as in `cartwheel slow --json`. This runs in a worker thread. */
+static void s_list_slow_requests (task_t *task, cw_client_t *client)
+{
+    exchange_t *exchange = (exchange_t *) task;
+    json_t *list;
+    exchange->order.call.status =
+        slow_list_gather (exchange->gateway->options, client,
+                          (slow_list_filter_t){.max_count = PROXY_SLOW_COUNT}, &list);
+    multiplexer_keep_error (&exchange->order, client);
+    if (list)
+        exchange_write_json (exchange, list);
+}
+
+static void s_slow_requests (exchange_t *exchange)
+{
+    if (s_admits (exchange, false))
+        s_submit_slow (exchange, s_list_slow_requests);
+}
+
 static void s_list (exchange_t *exchange)
 {
     if (s_admits (exchange, false))
@@ -265,6 +286,7 @@ static void s_change (exchange_t *exchange)
 static const gateway_route_t s_routes[] = {
     {"/api/access", "GET", s_access, ON_INFO},
     {"/api/hotkeys", "GET", s_hot_keys, ON_INFO},
+    {"/api/slow", "GET", s_slow_requests, ON_INFO},
     {"/api/users", "GET", s_users, ON_INFO},
     {"/api/prefixes", "GET", s_prefixes, ON_PREFIXES},
     {"/api/keys", "GET", s_list, ON_LIST},

@@ -227,6 +227,17 @@ class Operating(BrowserCase):
         do(("reload",), ("fill", "#token", TOKEN), "#token-form button",
            then={"#entry-title": "a/b #1 50% \u00fc", "#entry pre": "linked"})
 
+    def test_slow_requests(self):
+        cluster = self.new_cluster(2).start()
+        cluster[1].pause()
+        self.client_of(cluster[0]).request({"op": "get", "key": b"<b>order:1", "strict": True, "timeout": 20})
+        cluster[1].resume()
+        self.browse(cluster[0])
+        seen = self.browser.do(picture="slow-requests", then={"#slow-table": "Request"}, texts=["#slow-rows th", "#slow-rows td"])
+        self.assertTrue(any(text.endswith("for an answer from node2.") for text in seen["#slow-rows td"]), seen)
+        self.assertIn("get <b>order:1 (timeout)", seen["#slow-rows th"])
+        self.browser.do("#slow-rows a", then={"#entry-title": "<b>order:1"})
+
     def test_sets_of_redis(self):
         node = self.new_cluster(1).start()[0]
         self.client = self.client_of(node)

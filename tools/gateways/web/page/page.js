@@ -12,6 +12,7 @@ import {showKeys} from './keys.js';
 import {showMembers} from './members.js';
 import {showLegend, showNodes, showRegions} from './nodes.js';
 import './prefixes.js';
+import './slow.js';
 import {showReplicas} from './replicas.js';
 import {ask} from './request.js';
 import {showRing, singleInRing} from './ring.js';
