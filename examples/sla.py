@@ -89,9 +89,10 @@ def main() -> None:
             if stats.get("stood_still", 0) + UNSEEN_US >= LIMIT_US:  # 0.14.0 reports no pauses.
                 pauses.append((counts.heard, stats["node"], stats["stood_still"]))
             members = 1 + stats["peers_up"] + stats["peers_down"]
-        for recent in window, pauses:
-            while recent and recent[0][0] < now - args.window:
-                recent.popleft()
+        while window and window[0][0] < now - args.window:
+            window.popleft()
+        while pauses and pauses[0][0] < now - args.window:
+            pauses.popleft()
         line = verdict(sum(one[1] for one in window), sum(one[2] for one in window),
                        min(args.window, now - began)) + stalls(pauses)
         reporting = sum(one.heard > now - SILENT_S for one in latest.values())

@@ -109,7 +109,7 @@ const command_t command_slow = {
     .summary = "Show the slowest requests, and where their time went",
     .help = "A request is slow if it takes longer than the setting request/slow, or times out. "
             "Pauses of a node are listed too. Each node keeps its 64 latest entries and 64 of the "
-            "slowest, until it restarts. A --monitor user sees no keys.",
+            "slowest, until it restarts. Monitoring users see no keys.",
     .example = "  cartwheel slow --since 10m --explain\n",
     .options = s_options,
     .json = true,
