@@ -1,10 +1,11 @@
 /*  room_check.c - see room_check.h. */
 #include "room_check.h"
 
-#include <msgpack.h>
 #include <stdlib.h>
 
 #include "client/answer.h"
+#include "messages/skim.h"
+#include "messages/token.h"
 #include "tools/common/print.h"
 #include "tools/cli/broadcast.h"
 
@@ -15,21 +16,19 @@
 /*  Returns the member's slots after the change. The catalogue keeps `load` as a raw map. */
 static double s_planned_slots (const plan_reply_t *plan, bytes_t name)
 {
-    msgpack_unpacked load;
-    msgpack_unpacked_init (&load);
-    double slots = 0;
-    bool is_map = msgpack_unpack_next (&load, (const char *) plan->load.data, plan->load.size,
-                                       NULL) == MSGPACK_UNPACK_SUCCESS &&
-                  load.data.type == MSGPACK_OBJECT_MAP;
-    for (size_t i = 0; is_map && i < load.data.via.map.size; i++) {
-        const msgpack_object_kv *row = &load.data.via.map.ptr[i];
-        if (row->key.type == MSGPACK_OBJECT_STR &&
-            row->val.type == MSGPACK_OBJECT_POSITIVE_INTEGER &&
-            bytes_equal (bytes_view (row->key.via.str.ptr, row->key.via.str.size), name))
-            slots = (double) row->val.via.u64;
+    bytes_t load = plan->load;
+    msgpack_object head = {0}, key, value;
+    size_t at = load.size > 0 ? token_read (load, 0, &head) : 0;
+    while (head.type == MSGPACK_OBJECT_MAP && at < load.size) {
+        token_read (load, at, &key);
+        at += skim_value (load, at);
+        token_read (load, at, &value);
+        at += skim_value (load, at);
+        if (key.type == MSGPACK_OBJECT_STR && value.type == MSGPACK_OBJECT_POSITIVE_INTEGER &&
+            bytes_equal (bytes_view (key.via.str.ptr, key.via.str.size), name))
+            return (double) value.via.u64;
     }
-    msgpack_unpacked_destroy (&load);
-    return slots;
+    return 0;
 }
 
 static double s_file_bytes (const status_reply_t *status)
