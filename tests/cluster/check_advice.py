@@ -149,7 +149,7 @@ class Status(Operator):
         second.start()
         self.paste(second, self.sees(second, "a member has paused its hints"))
         self.expect(cluster, 2)
-        self.paste(first, self.sees(first, "paused here"))
+        self.paste(first, self.sees(first, "paused on"))
         self.assertNotIn("paused", self.said(first))
 
     def test_a_dead_member_keeps_expired_values(self):
@@ -242,7 +242,7 @@ class Purges(Operator):
         paused, other = cluster.nodes
         later(other, "add nodes, unless another node names a cause")
         later(paused, "because anti-entropy is paused")
-        self.paste(paused, self.sees(paused, "paused here"))
+        self.paste(paused, self.sees(paused, "paused on"))
         self.expect_purged(cluster)
 
 

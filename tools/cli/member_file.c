@@ -13,6 +13,7 @@
 #include "client/node_list.h"
 #include "command.h"
 #include "messages/certificate.h"
+#include "messages/escape.h"
 #include "messages/memory.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/print.h"
@@ -314,12 +315,12 @@ void member_file_save (member_file_t *self)
 
 bytes_t member_file_fit (const char *text, size_t max_bytes)
 {
-    char *ascii = print_ascii (bytes_text (text), false);
-    bytes_t fitted = bytes_copy (ascii, MIN (strlen (ascii), max_bytes));
-    if (strlen (ascii) > max_bytes)
-        memset (fitted.data + max_bytes - 3, '.', 3);
-    free (ascii);
-    return fitted;
+    char *shown = print_text (bytes_text (text), false);
+    if (strlen (shown) > max_bytes) {
+        escape_text (bytes_text (text), shown, max_bytes + 1 - strlen ("..."));
+        memcpy (shown + strlen (shown), "...", sizeof "...");
+    }
+    return bytes_own (shown, strlen (shown));
 }
 
 void member_file_introduce (const options_t *options, const char *address, gateway_status_t *report)

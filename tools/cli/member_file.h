@@ -51,7 +51,7 @@ void member_file_introduce (const options_t *options, const char *address,
 /*  Sets `adrift` and `remembers` in a service's report. */
 void member_file_report (const member_file_t *self, gateway_status_t *report);
 
-/*  Returns the text in ASCII. If it is too long, it ends with dots. The caller clears it. */
+/*  Escapes what is not printable. A text that is too long ends with dots. The caller clears it. */
 bytes_t member_file_fit (const char *text, size_t max_bytes);
 
 #endif

@@ -85,7 +85,7 @@ Test (health, without_a_fault)
         {HEALTH_MOVING, "moving: ...between other nodes", CALM, .status.moves = 1},
         {HEALTH_MOVING, "moving: ...n is changing to 5 (7 slots to go)",
          "The number of replicas is changing. ...", .status = {.steps = 7, .replicas = 5}},
-        {HEALTH_NOT_READY, "not ready: node1 ...", "This node is starting. ...", .unready = true},
+        {HEALTH_NOT_READY, "not ready: node1 ...", "node1 is starting. ...", .unready = true},
         {HEALTH_JOINING_OR_LEAVING, "not ready: node1 ...", "node1 is joining. ...",
          .members[0] = IS ("joining"), .unready = true},
         {HEALTH_LEFT, "node1 has left cluster three...", "This node is not a member of a cluster.",

@@ -75,7 +75,7 @@ class Judgement(ClusterCase):
         wipe(second)
         second.launch()
         self.wait_said(first, "unavailable: no key can be read; ", "slots are being rebuilt at node2")
-        self.wait_said(second, "not ready: no key can be read; ", "a rebuild here waits for node3")
+        self.wait_said(second, "not ready: no key can be read; ", "a rebuild on node2 waits for node3")
         top = json.loads(Ran("--node", first.client_endpoint, "top", "--json").out)
         self.assertTrue(top["health"].startswith("unavailable: no key can be read; "), top)
         with Web(first) as web:
@@ -209,7 +209,7 @@ class Judgement(ClusterCase):
         node = cluster[0]
         self.assertNotIn("paused", self.said(node))
         Ran("--node", node.client_endpoint, "pause", "hints")
-        self.assertRegex(self.said(node), "^healthy: .*; paused here until `cartwheel resume all`: hints")
+        self.assertRegex(self.said(node), "^healthy: .*; paused on node1 until `cartwheel --node %s resume all`: hints" % node.client_endpoint)
         self.assertEqual(json.loads(Ran("--node", node.client_endpoint, "status", "--json").out)["paused"], ["hints"])
         with Web(node) as web:
             paused = wait_for(lambda: parse_metrics(web.ask("/metrics")[2].decode())[0].get("cartwheel_background_paused"), "metrics")

@@ -6,8 +6,10 @@ const DECODER = new TextDecoder('utf-8', {ignoreBOM: true});
 
 /** In a string with one letter for each byte: what may be a character of UTF-8, another byte
  *  that is not printable, or a backslash that would be taken for an escape. */
-const SEQUENCE =
-    /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|[^ -~]|\\(?=x)/g;
+const SEQUENCE = new RegExp([
+    /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}/,
+    /[^ -~]|\\(?=x[0-9a-fA-F]{2})/,
+].map(part => part.source).join('|'), 'g');
 /** What a reader would overlook in a name, or would take for something else. */
 const HIDDEN = new RegExp([
     /^ +| +$|(?! )\p{Z}/u,
@@ -83,6 +85,10 @@ export const toName = bytes => String.fromCharCode(...bytes).replace(SEQUENCE, l
 /** Spells a name that was typed, or that the server has escaped, as toName does.
  *  @param {string} name */
 export const respell = name => toName(fromName(name));
+
+/** Spells a text that the server has escaped, and that nobody types back. So its backslashes stay.
+ *  @param {string} text */
+export const readable = text => respell(text).replaceAll('\\x5c', '\\');
 
 /** A name for a URL. @param {string} name */
 export const encode = name => Array.from(fromName(name), byte => `%${hex(byte)}`).join('');

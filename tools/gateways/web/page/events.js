@@ -1,5 +1,5 @@
 /*  events.js - the list of events, from /api/events. */
-import {respell} from './bytes.js';
+import {readable} from './bytes.js';
 import {$, find, make, tag} from './dom.js';
 import {clock, count, several, whole} from './format.js';
 
@@ -37,7 +37,7 @@ function filter (row)
 function add (event)
 {
     const {topic, node, time, routine, ...rest} = event;
-    const sentence = respell(SENTENCES[topic]?.(event) ?? `${topic}: ${JSON.stringify(rest)}`);
+    const sentence = readable(SENTENCES[topic]?.(event) ?? `${topic}: ${JSON.stringify(rest)}`);
     const tone = {warning: 'warn', error: 'bad'}[String(event.level)] || '';
     const said = `${node} ${sentence}`;
     const before = [...rows].slice(0, 10).find(row => row.dataset.said === said);

@@ -1,6 +1,6 @@
 /*  gateways.js - the table of the Redis and HTTP gateways that report to the nodes, and the
  *  warnings about what may not start again. */
-import {respell} from './bytes.js';
+import {readable} from './bytes.js';
 import {$, make} from './dom.js';
 import {latency, span, whole} from './format.js';
 
@@ -22,10 +22,10 @@ function figures (gateway)
 /** @param {Gateway} gateway */
 const row = gateway => make('tr', {}, make('th', {scope: 'row'}, gateway.address),
     make('td', {class: 'state'}, state(gateway)), ...figures(gateway),
-    make('td', {'data-label': 'Host'}, gateway.name),
+    make('td', {'data-label': 'Host'}, readable(gateway.name)),
     make('td', {'data-label': 'Version'}, gateway.version ?? '–'),
     make('td', {class: 'whole', 'data-label': 'Options'},
-        make('code', {}, respell(gateway.options || '–'))));
+        make('code', {}, readable(gateway.options || '–'))));
 
 /**
  * What has not changed stays, so that a selection does too.

@@ -1,5 +1,5 @@
 /*  safety.js - what protects the cluster's data: its admission of clients, backups and scrubs. */
-import {respell} from './bytes.js';
+import {readable} from './bytes.js';
 import {$, make} from './dom.js';
 import {ago, count, known, several, span} from './format.js';
 
@@ -49,7 +49,7 @@ function backup ({name, folder, lag, silent, stopped})
     const state = known(lag) ? `${span(Math.ceil(lag / 1000))} behind` : 'not complete yet';
     const silence = stopped ? `, silent for ${span(Math.floor(silent / 1000))}` : '';
     return [stopped ? 'bad' : known(lag) ? 'good' : 'busy', state,
-        `${respell(name)}: ${respell(folder)}${silence}`];
+        `${readable(name)}: ${readable(folder)}${silence}`];
 }
 
 /** @param {Follower[] | undefined} followers @param {NodeStatus[]} nodes @returns {Line[]} */
