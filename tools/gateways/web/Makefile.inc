@@ -7,6 +7,7 @@ libtools_a_SOURCES += \
 	%D%/feed.c %D%/feed.h \
 	%D%/files.h \
 	%D%/inspection.c %D%/inspection.h \
+	%D%/member_changes.c %D%/member_changes.h \
 	%D%/members.c %D%/members.h \
 	%D%/metrics.c \
 	%D%/poller.c %D%/poller.h \

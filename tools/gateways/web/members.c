@@ -169,6 +169,35 @@ static bool s_assess (member_change_t *self, cw_client_t *client, const char *na
     return s_went (self, client, status) && s_may_order (self);
 }
 
+/*  Returns false if the seed is a member's client endpoint, where a join would wait for ever. */
+static bool s_check_seed (member_change_t *self, cw_client_t *client)
+{
+    answer_t answer;
+    cw_status_t status = answer_ask (&answer, client, "status", NULL);
+    for (size_t i = 0; self->seed && i < answer.status.members.count; i++) {
+        const member_status_t *member = &answer.status.members.items[i];
+        if (bytes_equal (member->client, bytes_text (self->seed)))
+            status = call_fail (client, CW_BAD_REQUEST,
+                                "nothing was changed: %s is the client endpoint of %.*s; enter its "
+                                "gossip endpoint, %.*s",
+                                self->seed, PRINT_RUN (member->name), PRINT_RUN (member->gossip));
+    }
+    answer_clear (&answer);
+    return s_went (self, client, status);
+}
+
+static void s_join (member_change_t *self, cw_client_t *node, cw_reply_t *reply)
+{
+    cw_status_t status = cw_join (node, self->seed, reply);
+    if (status == CW_TIMEOUT)
+        call_fail (
+            node, status,
+            "%s has not joined yet, because no member has admitted it through %s; check "
+            "that this is a member's gossip endpoint (listen/gossip), and add the node again",
+            self->node.name, self->seed ? self->seed : "its cluster/seeds");
+    s_went (self, node, status);
+}
+
 static void s_run (task_t *task, cw_client_t *client)
 {
     member_change_t *self = (member_change_t *) task;
@@ -178,11 +207,11 @@ static void s_run (task_t *task, cw_client_t *client)
         return;
     switch (self->kind) {
     case CHANGE_JOIN:
-        node = s_may_order (self)
+        node = s_may_order (self) && s_check_seed (self, client)
                    ? s_reach (self, self->endpoint, bytes_text (self->key), (bytes_t){0})
                    : NULL;
         if (node)
-            s_went (self, node, cw_join (node, self->seed, &reply));
+            s_join (self, node, &reply);
         break;
     case CHANGE_LEAVE:
         node = s_reach_member (self, client);

@@ -109,6 +109,7 @@ void poller_end (poller_t *self)
     free (self->targets);
     cw_destroy (&self->client);
     answer_clear (&self->ring);
+    member_changes_clear (&self->changes);
     history_table_clear (&self->histories);
     *self = (poller_t){0};
 }
@@ -289,6 +290,14 @@ void poller_meet (poller_t *self, const status_reply_t *status)
         s_meet_members (self, status);
 }
 
+/*  A node that rebuilds slots is not ready, so that a rolling restart waits for it. But it serves
+ *  clients, so the dashboard judges the cluster from its view, as from that of a ready node. */
+static bool s_takes_part_in_rebuild (const status_reply_t *status)
+{
+    const member_status_t *own = node_view_own (status);
+    return own && own->rebuilding > 0 && bytes_equal (own->state, bytes_text ("up"));
+}
+
 static void s_take_status (poller_t *self, target_t *target, answer_t *answer)
 {
     uint64_t now_ms = clock_now_ms ();
@@ -297,8 +306,10 @@ static void s_take_status (poller_t *self, target_t *target, answer_t *answer)
     const status_reply_t *status = poller_status (target);
     free (target->health.line);
     free (target->summary);
-    target->health = health_judge_parts (status);
-    target->summary = health_summary (status);
+    status_reply_t judged = *status;
+    judged.ready |= s_takes_part_in_rebuild (status);
+    target->health = health_judge_parts (&judged);
+    target->summary = health_summary (&judged);
     target->left = target->health.health == HEALTH_LEFT;
     target->answered_ms = now_ms;
     s_rename (target, status->node);
@@ -384,6 +395,9 @@ static void s_take (poller_t *self, target_t *target, contact_t *contact)
         s_take_stats (self, target, &contact->answer);
     else if (target->ask == ASK_PLAN)
         s_take_plan (self, target, contact);
+    else if (target->ask == ASK_EVENTS)
+        member_changes_take_events (&self->changes, &contact->answer.events, poller_status (target),
+                                    clock_now_ms ());
     else if (target->ask == ASK_PING) {
         answer_move (&target->pong, &contact->answer);
         target->pong_connection = call_connection (contact->client, contact->job.link);
@@ -451,6 +465,8 @@ static bool s_is_skipped (const poller_t *self, const target_t *target)
                 target->pong_connection == call_connection (contact->client, contact->job.link));
     if (target->ask == ASK_RING)
         return !s_ring_old (self, target);
+    if (target->ask == ASK_EVENTS)
+        return target != poller_view_source (self) || !member_changes_need_events (&self->changes);
     return target->ask == ASK_PLAN && !s_plan_old (self, target);
 }
 
@@ -502,7 +518,8 @@ static route_t s_route (const poller_t *self, const target_t *target)
 
 static void s_work (poller_t *self, target_t *target)
 {
-    static const char *const ops[ASK_NOTHING] = {"status", "stats", "ping", "ring", "plan"};
+    static const char *const ops[ASK_NOTHING] = {"status", "stats", "ping",
+                                                 "ring",   "plan",  "events"};
     callee_t *callee = &target->callee;
     for (;;) {
         callee_expect (callee, bytes_text (self->cluster_id));
@@ -563,6 +580,14 @@ static void s_follow_directory (poller_t *self)
     self->doubts = false;
 }
 
+/*  Returns true if no slot moves, by the plan of the node's present ring. */
+static bool s_rests (const poller_t *self, const target_t *source)
+{
+    const status_reply_t *view = poller_status (source);
+    return view->ready && view->moves == 0 && self->progress.total == 0 &&
+           self->plan_ring_version == view->version;
+}
+
 void poller_work (poller_t *self)
 {
     s_follow_directory (self);
@@ -583,6 +608,8 @@ void poller_work (poller_t *self)
         moving_slots_t transfers = poller_transfers (self);
         rebalance_note (&self->progress, now_ms, self->moves, poller_status (source), transfers);
         free (transfers.items);
+        member_changes_note (&self->changes, poller_status (source), s_rests (self, source),
+                             now_ms);
         s_forget (self);
         self->swept_ms = now_ms;
     }

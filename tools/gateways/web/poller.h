@@ -9,12 +9,13 @@
 #include <poll.h>
 
 #include "time_series.h"
+#include "member_changes.h"
 #include "rebalance.h"
 #include "tools/cli/callee.h"
 #include "tools/commands/status/health.h"
 #include "tools/cli/replies.h"
 
-typedef enum { ASK_STATUS, ASK_STATS, ASK_PING, ASK_RING, ASK_PLAN, ASK_NOTHING } ask_t;
+typedef enum { ASK_STATUS, ASK_STATS, ASK_PING, ASK_RING, ASK_PLAN, ASK_EVENTS, ASK_NOTHING } ask_t;
 
 /*  A node, or an endpoint at which there should be one. */
 typedef struct {
@@ -69,6 +70,7 @@ typedef struct {
     uint64_t plan_ring_version; /* of the reply that gave `moves` */
     uint64_t plan_due_ms;       /* no plan is asked for earlier */
     rebalance_t progress;
+    member_changes_t changes;
     history_table_t histories;
     bool refusal_logged;         /* The log has said that a node refuses the dashboard. */
     uint64_t admitted_ms;        /* the last time that no node refused the dashboard */

@@ -289,6 +289,7 @@ json_t *report_status (const poller_t *poller)
     gateway_note_add (json, &replies);
     warnings_attach (restart_note_collect (view, &replies), json, "restart_warnings");
     replies_clear (&replies);
+    json_object_set_new (json, "changes", member_changes_json (&poller->changes));
     json_object_set_new (json, "transfers", s_transfers (poller));
     json_object_set_new (json, "progress",
                          source ? rebalance_json (&poller->progress) : json_null ());

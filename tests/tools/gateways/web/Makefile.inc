@@ -2,6 +2,7 @@
 
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
+	%D%/test_member_changes.c \
 	%D%/test_metrics.c \
 	%D%/test_rebalance.c \
 	%D%/test_status_report.c \
@@ -15,6 +16,7 @@ EXTRA_DIST += \
 	%D%/check_alerts.py \
 	%D%/check_editing.py \
 	%D%/check_failures.py \
+	%D%/check_members.py \
 	%D%/check_page.py \
 	%D%/look.js \
 	%D%/pretended.py
@@ -41,7 +43,7 @@ web-browser/node_modules/playwright-core:
 
 # The same, and a browser looks at `cartwheel web`.
 suite.web = $(suite.alerts) && $(with_prometheus) $(srcdir)/%D%/test_web.py && $(MKDIR_P) web-pictures && \
-	for check in page editing access failures; do \
+	for check in page editing access failures members; do \
 	    CHROMIUM="$$(command -v chromium)" NODE_PATH='$(abs_builddir)/web-browser/node_modules' PICTURES='$(abs_builddir)/web-pictures' \
 	        $(watch) $(PYTHON3) $(srcdir)/%D%/check_$$check.py || exit; \
 	done && \

@@ -3,6 +3,7 @@
 
 browser.py has the environment.
 """
+import itertools
 import os
 import pathlib
 import subprocess
@@ -21,6 +22,14 @@ WRITES = "#plots figure:nth-child(2) "
 # Returns the header's elements whose text does not fit.
 CUT_OFF = """[...document.querySelectorAll('header, header *')].filter(one => one.clientWidth &&
     (one.scrollWidth > one.clientWidth || one.scrollHeight > one.clientHeight + 1)).map(one => one.textContent)"""
+
+# Holds back the page's requests for the status, until window.resume().
+MISS_STATUS = """{
+    const {fetch} = window, {promise, resolve} = Promise.withResolvers();
+    window.fetch = (path, ...rest) => path === '/api/status' ? promise.then(() => fetch(path, ...rest)) : fetch(path, ...rest);
+    window.resume = () => resolve();
+    null;
+}"""
 
 
 def plan(change, node):
@@ -44,19 +53,27 @@ class Orders(BrowserCase):
     def test_more_of_the_same_harm_needs_a_new_plan(self):
         cluster = self.new_cluster(7, settings={"cluster/partitions": 64}).start()
         do = self.unlock(cluster[0], "members")
-        self.fail_nodes(cluster, 5, 6)
-        before = do(*plan("remove", "node7"), ("fill", "#consent", "node7"), texts=["dd"])["dd"]
+        removed, second, third = self.harmless(cluster)
+        name = cluster[removed].name
+        self.fail_nodes(cluster, removed, second)
+        before = do(*plan("remove", name), ("fill", "#consent", name), texts=["dd"])["dd"]
+        # The page misses the next failure, as it would if the order came within the same second.
+        do(("evaluate", MISS_STATUS))
         # The third failure is of a node that has no partition in common with both, so no data is lost.
-        self.fail_nodes(cluster, self.harmless(cluster))
+        self.fail_nodes(cluster, third)
         after = do("#order-send", picture="plan-anew", texts=["dd"], then={"#order-note.bad": "nothing was changed: the harm has grown"})["dd"]
         self.assertGreater(int(after[2]), int(before[2]))
         self.assertEqual(len(ask(cluster[0], SECONDS, op="ring")["nodes"]), 7)
-        do(("fill", "#consent", "node7"), "#order-send", then={"#order-note": "node7 is removed"})
+        do(("evaluate", "window.resume()"), ("fill", "#consent", name), "#order-send", then={"#order-note": name + " is removed"})
 
     def harmless(self, cluster):
+        """Returns three nodes that have no partition in common, while the first shares one with each of the others."""
         ring = ask(cluster[0], SECONDS, op="ring")
         rows = [{ring["nodes"][index]["name"] for index in row} for row in ring["owners"]]
-        return next(index for index in range(1, 5) if {cluster[index].name, "node6", "node7"} not in rows)
+
+        def share(*indexes):
+            return any({cluster[index].name for index in indexes} <= row for row in rows)
+        return next((a, b, c) for a, b, c in itertools.permutations(range(1, 7), 3) if share(a, b) and share(a, c) and not share(a, b, c))
 
     def test_each_order_shows_its_end(self):
         cluster = self.new_cluster(4, n=2, r=1, w=1)

@@ -19,15 +19,68 @@ const copies = number => `${whole(number)} ${number === 1 ? 'copy' : 'copies'}`;
 /** @param {string[]} parts */
 const join = (...parts) => parts.filter(Boolean).join('; ');
 
-/** @param {Status} status @param {Ring} ring */
-function facts ({nodes, regions = []}, {owners = [], n, r, w})
+/** @param {NodeStatus[]} nodes @param {'slots' | 'rebuilding'} figure */
+const sum = (nodes, figure) => nodes.reduce((total, node) => total + (node[figure] ?? 0), 0);
+
+/**
+ * Returns the fewest and the most copies that a key has on the nodes of one region, and the
+ * partitions that have less than the most. That number is null if the nodes have not told it.
+ * `unseen` is true if a node that should have copies does not answer.
+ * @param {NodeStatus[]} nodes @param {number} wanted @param {Transfer[]} transfers
+ * @param {number} partitions
+ */
+function countCopies (nodes, wanted, transfers, partitions)
 {
+    const vacant = nodes.some(node => node.slots) ? wanted * partitions - sum(nodes, 'slots') : 0;
+    const missing = Math.max(0, vacant) + sum(nodes, 'rebuilding');
+    const unseen = nodes.some(node => node.slots && !node.answers);
+    if (!missing)
+        return {least: wanted, most: wanted, short: 0, unseen};
+    const rebuilds = transfers.filter(({phase, to}) =>
+        phase === 'rebuild' && nodes.some(node => node.name === to));
+    if (rebuilds.length !== missing)
+        return {least: null, most: wanted, short: null, unseen};
+    const lacks = [...Map.groupBy(rebuilds, one => one.partition).values()].map(one => one.length);
+    const most = wanted - (lacks.length < partitions ? 0 : Math.min(...lacks));
+    return {least: wanted - Math.max(...lacks), most, unseen,
+        short: lacks.filter(lack => wanted - lack < most).length};
+}
+
+/**
+ * "3 copies", or "2 copies in 192 of 256 partitions, and 3 in the others".
+ * @param {ReturnType<typeof countCopies>} counted @param {number} partitions
+ */
+function tell ({least, most, short, unseen}, partitions, where = '')
+{
+    if (least === null)
+        return `at most ${copies(most)}${where}, and some are missing`;
+    const fewer = least === most - 1 ? copies(least) : `${least} to ${copies(most - 1)}`;
+    const told = least === most ? `${copies(most)}${where}` : `${fewer}${where} in ` +
+        `${whole(short)} of ${count(partitions, 'partition')}, and ${most} in the others`;
+    return unseen ? `up to ${told}` : told;
+}
+
+/** @param {Status} status @param {Ring} ring */
+function facts ({nodes, regions = [], transfers, view}, {owners = [], partitions, n, r, w})
+{
+    if (!view)
+        return 'The number of copies is not known.';
+    const changing = nodes.some(node => node.steps);
     if (regions.length > 1)
-        return `Each key has ${regions.map(one =>
-            `${copies(Math.min(one.n, one.nodes))} in ${one.name}`).join(', ')}.`;
-    const most = nodes.some(node => node.steps) ? 'up to ' : '';
+        return `Each key has ${regions.map(one => tell(countCopies(
+            nodes.filter(node => node.region === one.name), Math.min(one.n, one.nodes), transfers,
+            partitions), partitions, ` in ${one.name}`)).join(', ')}.`;
     const kept = Math.min(n, owners.reduce((max, row) => Math.max(max, row.length), 0));
-    return `Each key has ${most}${copies(kept)} (r = ${r}, w = ${w}).`;
+    const told = changing ? `up to ${copies(kept)}`
+        : tell(countCopies(nodes, kept, transfers, partitions), partitions);
+    return `Each key has ${told} (r = ${r}, w = ${w}).`;
+}
+
+/** A node that is not ready is no outage while all keys are served. @param {Status} status */
+function toneOf ({state, nodes})
+{
+    const serves = nodes.every(node => !node.answers || node.unreadable === 0 && !node.unwritable);
+    return TONES[state] ?? (state === 'not_ready' && serves ? 'warn' : 'bad');
 }
 
 /**
@@ -73,7 +126,7 @@ export function showHealth (status, ring)
     const word = status.state.replace('_', ' ');
     const detail = join(status.cause, status.notes);
     const header = unreported(status, word, detail) ??
-        [TONES[status.state] || 'bad', word, status.summary, detail];
+        [toneOf(status), word, status.summary, detail];
     show(...header);
     document.title = `${header[1]} · ${status.cluster || 'Cartwheel'}`;
     say('facts', ring?.owners ? facts(status, ring) : '');

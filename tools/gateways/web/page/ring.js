@@ -67,14 +67,17 @@ export function showRing (status, ring)
         (status.view ? `${status.view} reports them.` : 'they were last known.'));
     const up = new Set(status.nodes.filter(node => node.answers).map(node => node.name));
     const moving = new Set(status.transfers.map(transfer => transfer.partition));
+    const rebuilt = Map.groupBy(status.transfers.filter(one => one.phase === 'rebuild'),
+        one => one.partition);
     // While n changes, each partition has an n of its own, and its quorums are majorities.
     const least = status.nodes.find(node => node.steps)?.n;
     const troubles = owners.map((names, index) => {
         const here = names.filter(name => up.has(name)).length;
+        const fills = rebuilt.get(index)?.some(one => names.includes(one.to));
         const n = least ? Math.max(least, names.length) : ring.n;
         if (least ? 2 * here <= n : here < Math.max(ring.r, ring.w))
             return 'bad';
-        return here < n ? 'warn' : moving.has(index) ? 'busy' : null;
+        return here < n || fills ? 'warn' : moving.has(index) ? 'busy' : null;
     });
     const now = `${ring.version} ${[...up]} ${troubles}`;
     if (now === drawn)
