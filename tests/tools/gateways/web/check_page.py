@@ -169,12 +169,13 @@ class Picture(harness.Case):
         def wait_steps(count):
             harness.wait_for(lambda: web.json("/api/history")["nodes"].get("node1", {}).get("hints", [None] * count)[-count] is not None,
                              "the charts to fill", 120)
+        browser.look(until={"#health": "Healthy"})  # Its start would show in the last latencies.
         wait_steps(6)
         cluster[1].kill()
         wait_steps(11)
-        browser.look(until={"#health": "Degraded node2 is down. One more failure", "#plots strong": "", "#security": "secure"})
+        browser.look(again=True, until={"#health": "Degraded node2 is down. One more failure", "#plots strong": "", "#security": "secure"})
         browser.do(["evaluate", SERVICE_FOLDER], ["waitForSelector", "#backups:has-text('/var/lib')"],
-                   ["setViewportSize", {"width": 1280, "height": 1085}], ["screenshot", {"path": os.path.join(PICTURES, "page.png")}])
+                   ["setViewportSize", {"width": 1280, "height": 1062}], ["screenshot", {"path": os.path.join(PICTURES, "page.png")}])
 
 
 class Operating(BrowserCase):
