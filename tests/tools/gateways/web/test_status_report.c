@@ -13,8 +13,8 @@ static void s_begin (void)
     static const char *const views[] = {
         "{'keys':1,'members':[{'name':'a','reachable':false,'fault':'disk'}]}",
         "{'keys':2,'members':[{'name':'a','reachable':false,'clock_offset':-300001}]}",
-        "{'keys':3,'members':[{'name':'a','reachable':true,'clock_offset':5},"
-        "{'name':'b','reachable':true,'clock_offset':300000}]}"};
+        ("{'keys':3,'members':[{'name':'a','reachable':true,'clock_offset':5},"
+         "{'name':'b','reachable':true,'clock_offset':300000}]}")};
     for (size_t i = 0; i < COUNT_OF (s_targets); i++)
         s_targets[i] =
             (target_t){.callee = {.name = names[i], .contact.endpoint = names[i]},
