@@ -8,11 +8,14 @@ tables in docs/benchmarks.md and README.md.
 Variables, which follow the command, as in `make bench OF=ycsb ROUNDS=1`:
   ROUNDS        turns of each store on each workload (3)
   RUN_SECONDS   of a turn (10); a round of all stores and workloads takes 22 times as long
-  KEYS          records of 1,000 bytes (50000); 1 measures a hot key
+  KEYS          records (50000); 1 measures a hot key
+  RECORD_BYTES  of each (1000)
+  UNIFORM       1 chooses all records equally often
   FIELDS        of a record, 1 or 10 (1); an update writes one of them
   WORKLOADS     some of: A B C F (all)
   STORES        some of: cartwheel cartwheel-apart etcd mongodb valkey (all that are installed); the 64 threads of `cartwheel` share
                 one client, and those of `cartwheel-apart` have a client each
+  BENCH_BEFORE  another cartwheeld, which runs as two more stores; the difference between those two is the noise
   PEERS_FOLDER  its bin/ has the other stores, unless they are on the PATH (peers/ in the build folder, which `make peers` fills)
 """
 import contextlib
@@ -29,12 +32,13 @@ from pathlib import Path
 import harness
 import tables
 from churn_rig import BUILD
-from ycsb_stores import Cartwheel, CartwheelApart, Etcd, MongoDB, Store, Valkey
+from ycsb_stores import Cartwheel, CartwheelApart, Etcd, MongoDB, Store, Valkey, other_build
 
 ROUNDS = int(os.environ.get("ROUNDS") or 3)
 SECONDS = float(os.environ.get("RUN_SECONDS") or 10)
 KEYS = int(os.environ.get("KEYS") or 50000)
 FIELDS = int(os.environ.get("FIELDS") or 1)
+BEFORE = os.environ.get("BENCH_BEFORE")
 WORKLOADS = {"A": "half updates", "B": "5 % updates", "C": "only reads", "F": "read, modify, write"}
 STORES: dict[str, type[Store]] = {kind.key(): kind for kind in (Cartwheel, CartwheelApart, Etcd, MongoDB, Valkey)}
 FAULTS = ("failed", "wrong", "stale")
@@ -47,7 +51,8 @@ Results = dict[str, dict[str, Figures]]  # by workload, and by the store's title
 def choose_stores() -> dict[str, type[Store]]:
     """Returns the stores by their titles, and names those that are left out."""
     chosen = {}
-    for kind in map(STORES.__getitem__, tables.choose("STORES", list(STORES))):
+    before = [other_build(BEFORE, variant) for variant in (", before", ", before, again") if BEFORE]
+    for kind in [*map(STORES.__getitem__, tables.choose("STORES", list(STORES))), *before]:
         version = kind.version()
         if version is None:
             print(f"{kind.name} is left out, because it is not installed; `make peers` fetches it")
@@ -134,8 +139,10 @@ def write_readme(results: Results, kinds: dict[str, type[Store]]) -> None:
 
 def main() -> None:
     kinds, workloads, writes = choose_stores(), tables.choose("WORKLOADS", list(WORKLOADS)), os.environ.get("WRITE") == "1"
-    if writes and (len(kinds) < len(STORES) or len(workloads) < len(WORKLOADS) or SECONDS < 10):
-        sys.exit("WRITE=1 replaces whole tables, so it needs all STORES and WORKLOADS, one field, and turns of 10 s or more")
+    unusual = any(map(os.environ.get, ("RECORD_BYTES", "UNIFORM", "BENCH_BEFORE")))
+    if writes and (len(kinds) < len(STORES) or len(workloads) < len(WORKLOADS) or SECONDS < 10 or unusual):
+        sys.exit("WRITE=1 replaces whole tables, so it needs all STORES and WORKLOADS, turns of 10 s or more, the default records, "
+                 "and no BENCH_BEFORE")
     load_average = os.getloadavg()[0]
     results, faults = measure(kinds, workloads)
     rounds = f"Medians of {ROUNDS} turns" if ROUNDS > 1 else "One run: turns"

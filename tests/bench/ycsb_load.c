@@ -3,7 +3,8 @@
  *      ycsb_load STORE load|A|B|C|F RECORDS FIELDS SECONDS ENDPOINTS...
  *
  *  As in YCSB, each client is a thread that waits for its reply. The clients take the arguments
- *  ENDPOINTS in rotation. A tenth more time warms up. The result is one line of JSON.
+ *  ENDPOINTS in rotation. A tenth more time warms up. The result is one line of JSON. The variables
+ *  RECORD_BYTES and UNIFORM are those of ycsb.py.
  *
  *  Records are chosen as YCSB does: Zipfian ranks among 10^10 items, by the method of Gray and
  *  others ("Quickly generating billion-record synthetic databases", 1994), are hashed onto them.
@@ -24,7 +25,8 @@
 #include "ycsb_store.h"
 
 #define CLIENTS_COUNT 64u
-#define RECORD_BYTES 1000u
+#define RECORD_BYTES 1000u /* by default */
+#define RECORD_BYTES_MAX 65536u
 #define POOL_BYTES (16u << 20) /* far more than any block that a store compresses */
 #define WRITES_COUNT (1u << 26)
 #define BUCKETS_COUNT 2000u /* Bucket i has the latencies around 1.01^i microseconds. */
@@ -40,6 +42,8 @@ typedef struct {
     const ycsb_store_t *store;
     char workload; /* 'l' loads */
     uint32_t records, fields;
+    size_t record_bytes;
+    bool is_uniform;
     uint64_t began_ns, measured_ns, ends_ns;
     uint8_t *pool;
     _Atomic uint64_t *answered_ns; /* by write; 0: it has no reply */
@@ -54,6 +58,7 @@ typedef struct {
     rng_t rng;
     uint64_t done, measured;
     uint32_t latencies[BUCKETS_COUNT];
+    uint8_t room[RECORD_BYTES_MAX]; /* for the values of one operation */
 } client_t;
 
 static uint64_t s_now_ns (void)
@@ -72,6 +77,8 @@ static uint64_t s_scramble (uint64_t number)
 
 static uint32_t s_choose_record (client_t *self)
 {
+    if (self->turn->is_uniform)
+        return (uint32_t) rng_below (&self->rng, self->turn->records);
     const double items = 1e10, theta = 0.99, zeta = 26.46902820178302; /* the sum of 1 / i^theta */
     const double first_two = 1 + pow (0.5, theta);
     const double eta = (1 - pow (2 / items, 1 - theta)) / (1 - first_two / zeta);
@@ -84,7 +91,7 @@ static uint32_t s_choose_record (client_t *self)
 
 static bytes_t s_make_value (const turn_t *turn, head_t head, uint8_t *room)
 {
-    size_t size = RECORD_BYTES / turn->fields;
+    size_t size = turn->record_bytes / turn->fields;
     memcpy (room, &head, sizeof head);
     memcpy (room + sizeof head,
             turn->pool + hash_bytes (bytes_view (room, sizeof head)) % POOL_BYTES,
@@ -112,13 +119,12 @@ static bool s_read (client_t *self, uint32_t number, ycsb_record_t record)
     if (why != NULL)
         return s_fault (&turn->failed, &record, why);
     for (uint32_t i = 0; i < turn->fields; i++) {
-        uint8_t room[RECORD_BYTES];
         head_t head = {0};
         if (record.values[i].size >= sizeof head)
             memcpy (&head, record.values[i].data, sizeof head);
         bool is_new = head.turn_ns == turn->began_ns;
         if (head.record != number || head.field != i || (is_new && head.write >= turn->writes) ||
-            !bytes_equal (record.values[i], s_make_value (turn, head, room)))
+            !bytes_equal (record.values[i], s_make_value (turn, head, self->room)))
             return s_fault (&turn->wrong, &record, "the value is wrong or missing");
         uint64_t answered_ns = is_new ? turn->answered_ns[head.write] : turn->began_ns;
         if (answered_ns > 0 && answered_ns < floors_ns[i])
@@ -130,15 +136,14 @@ static bool s_read (client_t *self, uint32_t number, ycsb_record_t record)
 static bool s_write (client_t *self, uint32_t number, ycsb_record_t record, ycsb_write_t kind)
 {
     turn_t *turn = self->turn;
-    uint8_t room[RECORD_BYTES];
     head_t head = {.turn_ns = turn->began_ns, .record = number, .write = turn->writes++};
     if (head.write >= WRITES_COUNT)
         return s_fault (&turn->failed, &record, "the turn has too many writes; shorten it");
     uint32_t chosen = (uint32_t) rng_below (&self->rng, turn->fields);
     for (; head.field < turn->fields; head.field++)
         if (kind == YCSB_INSERT || head.field == chosen)
-            record.values[head.field] =
-                s_make_value (turn, head, room + head.field * (RECORD_BYTES / turn->fields));
+            record.values[head.field] = s_make_value (
+                turn, head, self->room + head.field * (turn->record_bytes / turn->fields));
     uint64_t began_ns = s_now_ns ();
     const char *why = turn->store->write (self->line, kind, &record);
     if (why != NULL)
@@ -256,6 +261,14 @@ int main (int argc, char **argv)
         turn.fields = (uint32_t) strtoul (argv[4], NULL, 10);
         seconds = strtod (argv[5], NULL);
     }
+    const char *bytes = getenv ("RECORD_BYTES"), *uniform = getenv ("UNIFORM");
+    turn.record_bytes = bytes && *bytes ? strtoul (bytes, NULL, 10) : RECORD_BYTES;
+    turn.is_uniform = uniform && strcmp (uniform, "1") == 0;
+    if (turn.record_bytes < turn.fields * sizeof (head_t) || turn.record_bytes > RECORD_BYTES_MAX) {
+        fprintf (stderr, "ycsb_load: RECORD_BYTES must be from %zu to %u\n",
+                 turn.fields * sizeof (head_t), RECORD_BYTES_MAX);
+        return 2;
+    }
     if (turn.store == NULL || turn.workload == 0 || !strchr ("lABCF", turn.workload) ||
         turn.records == 0 || (turn.fields != 1 && turn.fields != YCSB_FIELDS_MAX) || seconds <= 0) {
         fputs ("usage: ycsb_load STORE load|A|B|C|F RECORDS 1|10 SECONDS ENDPOINTS...\n", stderr);
@@ -263,8 +276,8 @@ int main (int argc, char **argv)
     }
     rng_t rng;
     rng_seed (&rng, 1); /* Each turn has the same pool. */
-    turn.pool = memory_new (POOL_BYTES + RECORD_BYTES, 1);
-    for (size_t i = 0; i < POOL_BYTES + RECORD_BYTES; i += 8)
+    turn.pool = memory_new (POOL_BYTES + RECORD_BYTES_MAX, 1);
+    for (size_t i = 0; i < POOL_BYTES + RECORD_BYTES_MAX; i += 8)
         bytes_write_number (turn.pool + i, rng_next (&rng), 8);
     turn.answered_ns = memory_new (WRITES_COUNT, sizeof *turn.answered_ns);
     turn.floors_ns = memory_new ((size_t) turn.records * turn.fields, sizeof *turn.floors_ns);

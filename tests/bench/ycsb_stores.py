@@ -89,8 +89,11 @@ class Cartwheel(Store):
     name, program = "Cartwheel", harness.program()
 
     def start(self) -> None:
-        nodes = self.stack.enter_context(Cluster(SERVERS, settings=DEFAULTS)).nodes
-        self.processes, self.servers = [node.process for node in nodes], [node.client_endpoint for node in nodes]
+        cluster = self.stack.enter_context(Cluster(SERVERS, settings=DEFAULTS, start=False))
+        for node in cluster.nodes:
+            node.program = self.program
+        cluster.start()
+        self.processes, self.servers = [node.process for node in cluster.nodes], [node.client_endpoint for node in cluster.nodes]
 
     def endpoints(self) -> list[str]:
         return [" ".join(self.servers[first:] + self.servers[:first]) for first in range(SERVERS)]
@@ -103,6 +106,11 @@ class CartwheelApart(Cartwheel):
     @classmethod
     def key(cls) -> str:
         return "cartwheel-apart"
+
+
+def other_build(program: str, variant: str) -> type[Store]:
+    """Returns a store with the nodes of another `cartwheeld`, and the client of this build."""
+    return type("OtherBuild", (Cartwheel,), {"program": str(Path(program).resolve()), "variant": variant})
 
 
 class Etcd(Store):
