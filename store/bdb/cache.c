@@ -24,6 +24,9 @@
 #define FLOOR_BYTES_MAX (64 * MB)
 #define PADDED_BYTES (500 * MB) /* Berkeley DB adds a quarter to a smaller size */
 
+#define INDEX_SHARE 32u /* of the size, for the table of leaf_index.h */
+#define INDEX_BYTES_MAX (32 * MB)
+
 #define PAGE_BYTES 4096u
 #define HEADER_BYTES 128u /* of a cached page, at most */
 #define BUCKET_BYTES 72u  /* at most, with the rounding of their number */
@@ -119,6 +122,17 @@ uint64_t cache_bytes (const cache_t *self)
     return self->bytes;
 }
 
+size_t cache_index_bytes (const cache_t *self)
+{
+    return (size_t) s_clamp (self->bytes / INDEX_SHARE, 0, INDEX_BYTES_MAX);
+}
+
+/*  The part of the size that Berkeley DB gets. */
+static uint64_t s_pool_bytes (const cache_t *self)
+{
+    return self->bytes - cache_index_bytes (self);
+}
+
 /* ---- growth; after an error of Berkeley DB, the next look tries again ---- */
 
 typedef struct {
@@ -149,8 +163,8 @@ static bool s_measure (cache_t *self, usage_t *usage)
     }
     free (files);
     usage->room_bytes =
-        s_less (self->bytes, self->pages * usage->page_bytes + usage->ballast_bytes +
-                                 (uint64_t) self->buckets * BUCKET_BYTES);
+        s_less (s_pool_bytes (self), self->pages * usage->page_bytes + usage->ballast_bytes +
+                                         (uint64_t) self->buckets * BUCKET_BYTES);
     return true;
 }
 
@@ -259,7 +273,7 @@ int cache_new (cache_t **self_p, DB_ENV *env, const store_options_t *options, io
     self->bytes = plan.bytes;
     self->buckets = plan.buckets;
     self->due_us = steady_clock_us () + PAUSE_US_MIN;
-    uint64_t bytes = self->bytes;
+    uint64_t bytes = s_pool_bytes (self);
     if (self->automatic && bytes < PADDED_BYTES)
         bytes = bytes / 5 * 4;
     int error = env->set_cachesize (env, (uint32_t) (bytes >> 30), bytes & ((1u << 30) - 1), 1);

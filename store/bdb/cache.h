@@ -27,6 +27,8 @@ uint64_t cache_plan_bytes (const store_options_t *options);
  *  `io_error`. Returns 0 or an error; the caller destroys `*self_p` in both cases. */
 int cache_new (cache_t **self_p, DB_ENV *env, const store_options_t *options, io_error_t *io_error);
 uint64_t cache_bytes (const cache_t *self);
+/*  The part of that size which the pages leave to the table of leaf_index.h. */
+size_t cache_index_bytes (const cache_t *self);
 
 /*  Watches the growth in place of the thread. Call it between two records of a recovery. */
 void cache_recovering (cache_t *self);

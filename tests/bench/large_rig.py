@@ -31,6 +31,10 @@ def run(*words: object) -> str:
     return done.stdout.strip()
 
 
+def has_file_system(name: str) -> bool:
+    return bool(shutil.which(f"mkfs.{name}")) and name in Path("/proc/filesystems").read_text().split()
+
+
 def cgroup_parent() -> Optional[Path]:
     """Where a cgroup with a memory limit can be made: below this process's own. In version 2 a cgroup
     with processes cannot pass the controller on, so it is the nearest ancestor that does."""
@@ -114,10 +118,10 @@ class Host:
 
 class Disk(Host):
     """`disk` is the folder of the slow disk. `folder` is an ordinary one. A `volatile` disk can lose its power.
-    A `packed` one has the journal and the inodes before all data."""
+    A `packed` ext4 has the journal and the inodes before all data. `file_system` is ext4, xfs or btrfs."""
 
     def __init__(self, stack: contextlib.ExitStack, disk_bytes: int, volatile: bool = False, sector_bytes: int = PAGE_BYTES,
-                 packed: bool = False) -> None:
+                 packed: bool = False, file_system: str = "ext4") -> None:
         super().__init__(stack)
         self.sector_bytes = sector_bytes
         image = self.folder / "image"
@@ -131,8 +135,10 @@ class Disk(Host):
         stack.callback(run, "umount", "--lazy", image)
         with contextlib.suppress(PermissionError):  # a real disk does not wait for a processor
             os.setpriority(os.PRIO_PROCESS, self.server.pid, -10)
-        run("mkfs.ext4", "-q", "-F", "-b", PAGE_BYTES, "-N", 16384, "-E",
-            "nodiscard,lazy_itable_init=0,lazy_journal_init=0" + ",packed_meta_blocks=1" * packed, image)
+        options = {"ext4": ["-F", "-b", str(PAGE_BYTES), "-N", "16384", "-E",
+                            "nodiscard,lazy_itable_init=0,lazy_journal_init=0" + ",packed_meta_blocks=1" * packed],
+                   "xfs": ["-f", "-K", "-s", f"size={sector_bytes}"], "btrfs": ["-f", "-K"]}
+        run(f"mkfs.{file_system}", "-q", *options[file_system], image)
         self.mount()
         stack.callback(run, "umount", self.disk)
 

@@ -5,7 +5,7 @@
 
 test_powercut.py models the file system. Here it is real, over tests/bench/slow_disk.c. The writers are those of test_kill_all.py.
 Other disks reject writes for a moment. Linux then keeps pages in its cache that the disk lacks, until the next mount.
-Environment: CUTS (100); FAULTS (30); SEED.
+Environment: CUTS (100); FAULTS (30); SEED. The tests of XFS and btrfs need their mkfs.
 """
 import contextlib
 import ctypes
@@ -60,20 +60,21 @@ def write_file_back(path):
 
 def write_back(node, rng):
     """The kernel may send any dirty page to the disk at any time, without a flush."""
-    for entry in os.scandir(node.settings["node/data"]):
-        if entry.is_file() and rng.random() < 0.5:
-            write_file_back(entry)
+    with contextlib.suppress(OSError):  # XFS refuses even this after a power cut.
+        for entry in os.scandir(node.settings["node/data"]):
+            if entry.is_file() and rng.random() < 0.5:
+                write_file_back(entry)
 
 
 @unittest.skipIf(LACKING, "this needs " + LACKING)
 class VolatileDisks(test_kill_all.Rounds):
     writer = Writer
 
-    def begin(self, sector_bytes, w, cache):
+    def begin(self, sector_bytes, w, cache, file_system="ext4"):
         stack = self.enterContext(contextlib.ExitStack())
         self.nodes = self.new_cluster(3, seeds=seeds_all, partitions=16, durability="batch", w=w, r=1,
                                       settings={"request/timeout": 20000, "repair/interval": 5, "store/cache": cache})
-        self.disks = {node: large_rig.Disk(stack, DISK_BYTES, True, sector_bytes) for node in self.nodes.nodes}
+        self.disks = {node: large_rig.Disk(stack, DISK_BYTES, True, sector_bytes, file_system=file_system) for node in self.nodes.nodes}
         stack.callback(self.nodes.kill)
         for node, disk in self.disks.items():
             node.settings["node/data"] = str(disk.disk / "data")
@@ -147,6 +148,16 @@ class VolatileDisks(test_kill_all.Rounds):
         self.begin(4096, w=1, cache="1MB")
         self.expect_no_damage(CUTS, self.cut_under_writes, self.cut_during_a_restart)
 
+    @unittest.skipUnless(large_rig.has_file_system("xfs"), "this needs XFS and mkfs.xfs")
+    def test_xfs_loses_nothing(self):
+        self.begin(4096, w=1, cache="1MB", file_system="xfs")
+        self.expect_no_damage(CUTS // 5, self.cut_under_writes, self.cut_during_a_restart)
+
+    @unittest.skipUnless(large_rig.has_file_system("btrfs"), "this needs btrfs and mkfs.btrfs")
+    def test_btrfs_loses_nothing(self):
+        self.begin(4096, w=1, cache="1MB", file_system="btrfs")
+        self.expect_no_damage(CUTS // 5, self.cut_under_writes, self.cut_during_a_restart)
+
     def test_a_log_that_is_torn_by_sectors_recovers(self):
         """The cache holds all pages until a start, so only the log tears."""
         self.begin(512, w=1, cache="auto")
@@ -186,14 +197,16 @@ class FailedWriteBacks(ClusterCase):
     ext4 still aborts its journal if it cannot write a block of a folder or of extents, which lie among the data.
     """
 
-    def begin(self, number):
+    def begin(self, number, file_system="ext4"):
         stack = self.enterContext(contextlib.ExitStack())
         self.nodes = self.new_cluster(number, seeds=seeds_all, partitions=16, n=number, w=number, r=number,
                                       settings={"request/timeout": 20000, "store/cache": "1MB", "store/sync": 100})
-        self.disk = large_rig.Disk(stack, DISK_BYTES, packed=True)
+        self.disk = large_rig.Disk(stack, DISK_BYTES, packed=True, file_system=file_system)
         stack.callback(self.nodes.kill)
-        free = re.search(r"^  Free blocks: (\d+)", large_rig.run("dumpe2fs", self.disk.folder / "image"), re.M)
-        self.data_offset = int(free[1]) * large_rig.PAGE_BYTES
+        self.data_offset = 0
+        if file_system == "ext4":
+            free = re.search(r"^  Free blocks: (\d+)", large_rig.run("dumpe2fs", self.disk.folder / "image"), re.M)
+            self.data_offset = int(free[1]) * large_rig.PAGE_BYTES
         for node in self.nodes.nodes:
             node.settings["node/data"] = str(self.disk.disk / node.name)
         self.acknowledged, self.serial, self.remounts = {}, itertools.count(), 0
@@ -344,6 +357,27 @@ class FailedWriteBacks(ClusterCase):
         self.revive()
         self.assertEqual(self.remounts, 1)
         self.reboot_and_check()
+
+    def expect_no_loss_on(self, file_system):
+        """The whole disk rejects writes, so the file system may stop. Each fault ends with a new mount."""
+        self.begin(1, file_system)
+        self.write(range(CARTS))
+        self.reboot_and_check()
+        for fault in self.fail_a_flush, self.fail_a_checkpoint, self.fail_a_stop:
+            self.write(range(50))
+            fault()
+            self.remount()
+            self.revive()
+            self.write(range(5))
+            self.reboot_and_check()
+
+    @unittest.skipUnless(large_rig.has_file_system("xfs"), "this needs XFS and mkfs.xfs")
+    def test_xfs_loses_nothing(self):
+        self.expect_no_loss_on("xfs")
+
+    @unittest.skipUnless(large_rig.has_file_system("btrfs"), "this needs btrfs and mkfs.btrfs")
+    def test_btrfs_loses_nothing(self):
+        self.expect_no_loss_on("btrfs")
 
     def test_one_node_loses_nothing(self):
         self.expect_no_loss(1)

@@ -16,10 +16,12 @@ unit_tests += %D%/unit
 	%D%/test_cache_meter.c \
 	%D%/test_checkpoint.c \
 	%D%/test_checksum.c \
+	%D%/test_direct_log.c \
 	%D%/test_eviction.c \
 	%D%/test_extents.c \
 	%D%/test_host_limits.c \
 	%D%/test_io_error.c \
+	%D%/test_leaf_index.c \
 	%D%/test_log_ahead.c \
 	%D%/test_log_files.c \
 	%D%/test_map.c \

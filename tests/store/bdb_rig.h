@@ -15,12 +15,13 @@ static char
     bdb_rig_why[LIMIT_SENTENCE_BYTES]; /* of the last open; each test is a process of its own */
 
 static uint64_t bdb_rig_cache_bytes = 1u << 20;
+static durability_t bdb_rig_durability = DURABILITY_BATCH;
 
 static inline store_t *bdb_rig_try (const char *folder)
 {
     store_options_t options = {
         .folder = folder,
-        .durability = DURABILITY_BATCH,
+        .durability = bdb_rig_durability,
         .cache_bytes = bdb_rig_cache_bytes,
         .page_bytes = 4096,
     };

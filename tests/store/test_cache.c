@@ -162,7 +162,7 @@ Test (cache, it_reaches_its_floor_without_available_memory)
 {
     fake_machine_set (s_root, 1024, 0);
     s_open ();
-    AWAIT (s_ballast_mb () >= 236);
+    AWAIT (s_ballast_mb () + cache_index_bytes (s_cache) / MB >= 236);
     uint64_t held = s_use (32);
     cr_assert (held >= 14 && held <= 18, "%u MB", (unsigned) held);
 }

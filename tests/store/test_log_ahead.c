@@ -34,7 +34,7 @@ static ssize_t s_write (int file, const void *data, size_t size)
 {
     unsigned log = s_log_number (file);
     size_t at = log > 0 ? (size_t) lseek (file, 0, SEEK_CUR) : 0;
-    bool extends = at == LOG_FILES_BYTES - 1;
+    bool extends = size == 1;
     for (size_t i = at / BLOCK_BYTES; log > 0 && !extends && i * BLOCK_BYTES < at + size; i++) {
         cr_assert_lt (log, FILES);
         s_new_blocks += s_blocks[log][i] == HOLE;
@@ -43,20 +43,29 @@ static ssize_t s_write (int file, const void *data, size_t size)
     return syscall (SYS_write, file, data, size);
 }
 
-/*  Beside the zeros, only the control file is written so. */
+static bool s_is_blank (const uint8_t *block)
+{
+    static const uint8_t zeros[BLOCK_BYTES];
+    return memcmp (block, zeros, BLOCK_BYTES) == 0;
+}
+
+/*  This writes the zeros, a direct log, and the control file. */
 static ssize_t s_pwrite (int file, const void *data, size_t size, off_t offset)
 {
     unsigned log = s_log_number (file);
-    cr_assert (log > 0 ? log < FILES && size == BLOCK_BYTES : size < BLOCK_BYTES);
-    if (log > 0 && s_zeros_error != 0) {
-        errno = s_zeros_error;
-        return -1;
-    }
-    if (log > 0) {
-        cr_assert_neq (s_blocks[log][offset / BLOCK_BYTES], RECORDS, "at %lld", (long long) offset);
-        s_new_blocks += s_blocks[log][offset / BLOCK_BYTES] == HOLE;
-        s_blocks[log][offset / BLOCK_BYTES] = ZEROS;
-        s_zero_blocks++;
+    size_t unit = bdb_rig_durability == DURABILITY_BATCH ? size / BLOCK_BYTES : 1;
+    cr_assert (log > 0 ? log < FILES && size == unit * BLOCK_BYTES : size < BLOCK_BYTES);
+    for (size_t at = 0; log > 0 && at < size; at += BLOCK_BYTES) {
+        auto block = &s_blocks[log][((size_t) offset + at) / BLOCK_BYTES];
+        bool blank = s_is_blank ((const uint8_t *) data + at);
+        if (blank && s_zeros_error != 0) {
+            errno = s_zeros_error;
+            return -1;
+        }
+        cr_assert (!blank || *block != RECORDS, "zeros replace records at %zu", offset + at);
+        s_new_blocks += *block == HOLE;
+        s_zero_blocks += blank;
+        *block = blank ? ZEROS : RECORDS;
     }
     return syscall (SYS_pwrite64, file, data, size, offset);
 }
@@ -91,16 +100,15 @@ static void s_fini (void)
 
 TestSuite (log_ahead, .init = s_init, .fini = s_fini);
 
-/*  Puts the next record, and returns the result of its flush. */
+/*  Puts the next record, and returns the result of its commit and flush. */
 static int s_put (size_t size)
 {
     static uint8_t value[1u << 20];
     char text[16];
-    memset (value, s_count % 100, size);
+    memset (value, 1 + s_count % 100, size);
     bytes_t key = bdb_rig_key (text, s_count++);
     cr_assert_eq (store_put (s_store, STORE_DATA, key, bytes_view (value, size)), STORE_OK);
-    cr_assert_eq (store_commit (s_store), STORE_OK);
-    return store_flush (s_store);
+    return store_commit (s_store) == STORE_OK ? store_flush (s_store) : STORE_FAILED;
 }
 
 /*  Returns how many of so many flushes of small records write a new block. */
@@ -123,11 +131,26 @@ static void s_reopen_and_read (int count)
         char text[16];
         bytes_t value;
         cr_assert_eq (store_get (s_store, STORE_DATA, bdb_rig_key (text, i), &value), STORE_OK);
-        cr_assert_eq (value.data[value.size - 1], i % 100);
+        cr_assert_eq (value.data[value.size - 1], 1 + i % 100);
     }
 }
 
-Test (log_ahead, only_the_first_flush_of_a_stretch_writes_new_blocks, .timeout = 120)
+/*  Runs a test with the direct log, and with one that passes through the kernel's cache. */
+#define TEST_BOTH(name)                                  \
+    static void s_##name (void);                         \
+    Test (log_ahead, name, .timeout = 120)               \
+    {                                                    \
+        s_##name ();                                     \
+    }                                                    \
+    Test (log_ahead, name##_if_buffered, .timeout = 120) \
+    {                                                    \
+        bdb_rig_durability = DURABILITY_PERIODIC;        \
+        s_reopen_and_read (0);                           \
+        s_##name ();                                     \
+    }                                                    \
+    static void s_##name (void)
+
+TEST_BOTH (only_the_first_flush_of_a_stretch_writes_new_blocks)
 {
     cr_assert_leq (s_count_slow (1000), 5);
     s_reopen_and_read (s_count);
@@ -138,7 +161,7 @@ Test (log_ahead, only_the_first_flush_of_a_stretch_writes_new_blocks, .timeout =
     s_reopen_and_read (s_count);
 }
 
-Test (log_ahead, large_records_get_few_zeros, .timeout = 120)
+TEST_BOTH (large_records_get_few_zeros)
 {
     for (size_t size = 100000; size <= 1000000; size *= 10) {
         s_zero_blocks = 0;
@@ -148,7 +171,7 @@ Test (log_ahead, large_records_get_few_zeros, .timeout = 120)
     }
 }
 
-Test (log_ahead, an_error_of_the_zeros_fails_the_store_but_not_its_next_open)
+TEST_BOTH (an_error_of_the_zeros_fails_the_store_but_not_its_next_open)
 {
     s_zeros_error = EIO;
     while (s_put (1000) == STORE_OK)

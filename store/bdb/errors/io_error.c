@@ -18,6 +18,11 @@ io_error_t *io_error_bind (io_error_t *io_error)
     return before;
 }
 
+const io_error_t *io_error_bound (void)
+{
+    return s_bound;
+}
+
 int io_error_note (int error)
 {
     int none = 0;

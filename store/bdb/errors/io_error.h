@@ -15,6 +15,8 @@ typedef _Atomic int io_error_t;
 
 /*  Binds this thread to a store. With NULL, no error is kept. Returns the former binding. */
 io_error_t *io_error_bind (io_error_t *io_error);
+/*  Returns this thread's binding, which identifies its store. */
+const io_error_t *io_error_bound (void);
 
 /*  Records the result of a call, 0 or an errno. Returns the store's first error or 0, which the
  *  call must return in turn. */

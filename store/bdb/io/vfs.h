@@ -6,7 +6,8 @@
  *  - A page of zeros, of a wrong type or at a wrong offset fails its checksum.
  *  - A probe does not wait for a read (readers.h).
  *
- *  They also write zeros ahead of the log (log_ahead.h).
+ *  They also write the log past the kernel's cache (direct_log.h), and zeros ahead of its end
+ *  (log_ahead.h).
  */
 #ifndef CARTWHEEL_VFS_H
 #define CARTWHEEL_VFS_H

@@ -3,6 +3,7 @@
 libstore_a_SOURCES += \
 	%D%/checkpoint.c %D%/checkpoint.h \
 	%D%/control_file.c %D%/control_file.h \
+	%D%/direct_log.c %D%/direct_log.h \
 	%D%/log_ahead.c %D%/log_ahead.h \
 	%D%/log_files.c %D%/log_files.h \
 	%D%/log_record.h \

@@ -14,7 +14,7 @@
 #include "messages/limits.h"
 
 /* Of one write. A larger one can get a large folio, which each small flush would write whole. */
-#define BLOCK_BYTES 4096
+#define BLOCK_BYTES LOG_AHEAD_BLOCK_BYTES
 
 static_assert (LOG_FILES_BYTES % LOG_AHEAD_BYTES == 0, "no stretch passes the end of a file");
 
@@ -25,10 +25,15 @@ bool log_ahead_is_due (off_t end, size_t size)
            (begin == 0 || (begin - 1) / LOG_AHEAD_BYTES != (end - 1) / LOG_AHEAD_BYTES);
 }
 
+bool log_ahead_is_allowed (const char *path)
+{
+    return folder_free_bytes (path) >= LIMIT_DISK_RESERVE_BYTES && !copy_on_write_applies (path);
+}
+
 int log_ahead_fill (int file, const char *path, off_t end)
 {
     static const char zeros[BLOCK_BYTES];
-    if (folder_free_bytes (path) < LIMIT_DISK_RESERVE_BYTES || copy_on_write_applies (path))
+    if (!log_ahead_is_allowed (path))
         return 0;
     off_t at = (end + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
     while (at % LOG_AHEAD_BYTES != 0) {

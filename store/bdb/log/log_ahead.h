@@ -13,15 +13,18 @@
 #include <sys/types.h>
 
 #define LOG_AHEAD_BYTES ((off_t) 512 * 1024) /* of a stretch */
+#define LOG_AHEAD_BLOCK_BYTES 4096
 /*  A larger write gains little from zeros, and would reach the disk twice. */
 #define LOG_AHEAD_WRITE_MAX_BYTES ((size_t) 64 * 1024)
 
 /*  Returns true if a write of `size` bytes that ends at `end` has entered a new stretch. */
 bool log_ahead_is_due (off_t end, size_t size);
 
-/*  Writes zeros from the block behind `end` to the end of its stretch. The log must end at `end`,
- *  and nobody may append meanwhile. Does nothing if the disk is nearly full, or if the file is
- *  copied on write. Returns 0 or an errno. */
+/*  Returns false if this log's disk is nearly full, or if the file is copied on write. */
+bool log_ahead_is_allowed (const char *path);
+
+/*  Writes zeros from the block behind `end` to the end of its stretch, if that is allowed. The log
+ *  must end at `end`, and nobody may append meanwhile. Returns 0 or an errno. */
 int log_ahead_fill (int file, const char *path, off_t end);
 
 /*  Fills the current stretch after an open, which has cut the log at its end and flushed it. An
