@@ -24,7 +24,8 @@
 #include "engine.h"
 #include "messages/memory.h"
 
-#define DEAF_MS 10u                /* the longest wait of a driver that has got no bell */
+#define DEAF_MS 10u  /* the longest wait of a driver that has got no bell */
+#define GATHER_MS 1u /* the longest time that a task waits for those of waking callers */
 #define SENTENCES_BYTES (1u << 16) /* that wait for one thread's log; further ones are dropped */
 
 struct loop {
@@ -43,13 +44,14 @@ struct loop {
     loop_tasks_t sleepers; /* by their `member` */
     loop_tasks_t started;  /* until their `finish`, by their `member` */
     size_t started_count, ended_count;
-    int bell;           /* an eventfd that ends the driver's poll; -1: none yet */
-    bool is_polling;    /* The driver waits, and nobody has rung the bell. */
-    bool is_hurried;    /* The next turn must not wait. */
-    bool rings;         /* s_unlock rings the bell. */
-    loop_task_t *woken; /* s_unlock wakes these. */
-    beacon_t *beacon;   /* NULL until cw_fd */
-    uint32_t queue_ms;  /* of cw_set_queue_timeout */
+    size_t waking_count; /* of the callers that were woken, and have not run yet */
+    int bell;            /* an eventfd that ends the driver's poll; -1: none yet */
+    bool is_polling;     /* The driver waits, and nobody has rung the bell. */
+    bool is_hurried;     /* The next turn must not wait. */
+    bool rings;          /* s_unlock rings the bell. */
+    loop_task_t *woken;  /* s_unlock wakes these. */
+    beacon_t *beacon;    /* NULL until cw_fd */
+    uint32_t queue_ms;   /* of cw_set_queue_timeout */
     cw_log_t *log;
     void *log_argument;
     unsigned processors; /* calls of cw_process, of which a `finish` may destroy the loop */
@@ -64,7 +66,7 @@ static void s_init_lists (loop_t *self)
     TAILQ_INIT (&self->ended);
     TAILQ_INIT (&self->sleepers);
     TAILQ_INIT (&self->started);
-    self->started_count = self->ended_count = 0;
+    self->started_count = self->ended_count = self->waking_count = 0;
 }
 
 static void s_close_descriptors (loop_t *self)
@@ -174,11 +176,20 @@ static void s_ring (loop_t *self)
     self->is_polling = false;
 }
 
+/*  Tells the driver of the tasks that have arrived. Callers that were woken together tend to come
+ *  back together, so the bell waits until the last of them runs. Their tasks then share a bundle. */
+static void s_announce (loop_t *self)
+{
+    if (self->waking_count == 0 && !TAILQ_EMPTY (&self->arrived))
+        s_ring (self);
+}
+
 static void s_wake (loop_t *self, loop_task_t *task)
 {
     if (!task->sleeps)
         return;
     task->sleeps = false;
+    self->waking_count++;
     TAILQ_REMOVE (&self->sleepers, task, member);
     task->next_woken = self->woken;
     self->woken = task;
@@ -192,6 +203,8 @@ static void s_sleep (loop_t *self, loop_task_t *task)
     while (sem_wait (&task->wake) != 0)
         assert (errno == EINTR);
     s_lock (self);
+    self->waking_count--;
+    s_announce (self);
 }
 
 /*  Gives up the role, if the task has it or nobody does. The caller that came last is likely to
@@ -223,7 +236,7 @@ static void s_submit (loop_t *self, loop_task_t *task)
         return;
     }
     TAILQ_INSERT_TAIL (&self->arrived, task, stage);
-    s_ring (self);
+    s_announce (self);
 }
 
 void cw_set_queue_timeout (cw_client_t *client, unsigned timeout_ms)
@@ -310,6 +323,8 @@ static void s_poll (loop_t *self, uint64_t wait_ms)
     if (wait_ms > 0 && self->bell < 0)
         self->bell = eventfd (0, EFD_CLOEXEC | EFD_NONBLOCK);
     int bell = self->bell;
+    if (self->waking_count > 0)
+        wait_ms = MIN (wait_ms, GATHER_MS);
     self->is_polling = wait_ms > 0;
     s_unlock (self);
     engine_list (&self->engine);
