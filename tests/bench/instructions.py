@@ -27,7 +27,7 @@ LOADS = {"pipeline": ("open", 1, "memory", PIPELINE),
          "token": ("token", 1, "memory", PIPELINE),
          "one client": ("open", 1, "bdb", 1),
          "one client, three nodes": ("open", 3, "bdb", 1)}
-SETTINGS = {"conflict/policy": "last-write-wins", "monitor/interval": 3600000}
+SETTINGS = {"conflict/policy": "last-write-wins", "monitor/interval": 3600000, "request/slow": 20000}
 OPS = {"put": {"op": "put", "value": bytes(100)}, "get": {"op": "get"}}
 
 

@@ -31,7 +31,7 @@ AT_ONCE = 64
 # No DNS query can hold a label of over 63 bytes, so the resolver refuses this name by itself.
 NO_NAME = "x" * 64 + ".invalid"
 # The words of each command that ends by itself. FOLDER stands for a new path, and FILE for a file with one key.
-WORDS = ["get k", "put k v", "add k", "write k put a 1", "delete k", "expire k 9", "persist k", "ttl k", "keys", "watch",
+WORDS = ["get k", "put k v", "add k", "write k put a 1", "delete k", "expire k 9", "persist k", "ttl k", "rank k", "keys", "watch",
          "inspect k", "shell", "plan replicas 2", "join", "leave", "remove node9", "replicas", "status", "top", "hotkeys", "slow", "ping", "ring",
          "prefixes", "monitor", "timeline", "pause all", "resume all", "rate 5", "compact", "scrub", "spread", "create",
          "backup FOLDER", "export FOLDER", "export --follow FOLDER", "import --json-lines FILE", "bench"]

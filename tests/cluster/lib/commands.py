@@ -10,7 +10,7 @@ RUN_SECONDS = 180
 DONE, ABSENT, USAGE, REFUSED, LATE = range(5)
 COMMANDS = "get put add delete keys watch user secret inspect status ring plan join leave remove pause resume rate monitor " \
            "timeline top hotkeys slow prefixes bench export import backup compact scrub web http keygen simulate tour ping shell " \
-           "write expire persist ttl replicas redis spread create".split()
+           "write expire persist ttl replicas redis spread create rank".split()
 
 
 def environment(**more):
