@@ -111,8 +111,8 @@ static void s_done (coordinator_t *self, operation_t *operation, status_t status
     if (operation->client.size == 0)
         return;
     if (s_is_slow (self, operation))
-        slow_log_note (self, operation, status, s_explain (self, operation, self->stepped_us, true),
-                       effects);
+        slow_requests_note (self, operation, status,
+                            s_explain (self, operation, self->stepped_us, true), effects);
     overload_note_reply (&self->overload, self->unanswered, operation, self->stepped_us);
     self->unanswered--;
     self->forwarded -= operation->forward.to != 0;

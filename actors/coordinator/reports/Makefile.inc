@@ -14,7 +14,7 @@ libcore_a_SOURCES += \
 	%D%/plan_warnings.c \
 	%D%/report.c %D%/report.h \
 	%D%/ring_survey.c %D%/ring_survey.h \
-	%D%/slow_log.c %D%/slow_log.h \
+	%D%/slow_requests.c %D%/slow_requests.h \
 	%D%/slow_member.c %D%/slow_member.h \
 	%D%/stale_tokens.c %D%/stale_tokens.h \
 	%D%/statistics.c %D%/statistics.h \

@@ -69,8 +69,8 @@ void report_slow (coordinator_t *self, operation_t *operation, effects_t *effect
     slow_reply_t reply = {0};
     GIVE (slow_reply, &reply, node, bytes_text (self->settings.name));
     GIVE (slow_reply, &reply, threshold, self->settings.slow_ms);
-    GIVE (slow_reply, &reply, count, self->slow_log.count);
-    GIVE (slow_reply, &reply, requests, slow_log_list (&self->slow_log));
+    GIVE (slow_reply, &reply, count, self->slow_requests.count);
+    GIVE (slow_reply, &reply, requests, slow_requests_list (&self->slow_requests));
     permission_conceal (operation, &reply.requests);
     REPLY (self, operation, slow_reply, &reply, STATUS_OK, effects);
     free (reply.requests.items);

@@ -45,7 +45,7 @@ unit_tests += %D%/unit
 	%D%/test_ring_survey.c \
 	%D%/test_script_op.c \
 	%D%/test_short_path.c \
-	%D%/test_slow_log.c \
+	%D%/test_slow_requests.c \
 	%D%/test_slow_member.c \
 	%D%/test_stalls.c \
 	%D%/test_throttle.c \

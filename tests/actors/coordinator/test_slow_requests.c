@@ -1,7 +1,7 @@
-/*  test_slow_log.c - which requests are kept as slow, their causes, the bounds, and pauses. */
+/*  test_slow_requests.c - which requests are kept as slow, their causes, the bounds, and pauses. */
 #include "put_rig.h"
 
-#include "actors/coordinator/reports/slow_log.h"
+#include "actors/coordinator/reports/slow_requests.h"
 #include "core/key/paxos.h"
 
 static void s_open (rig_t *rig, uint8_t members, uint8_t quorum)
@@ -83,7 +83,7 @@ static void s_flushed (rig_t *rig, uint64_t node, uint64_t flush_ms)
     rig_from (rig, node, message);
 }
 
-Test (slow_log, only_a_request_over_the_setting_is_kept)
+Test (slow_requests, only_a_request_over_the_setting_is_kept)
 {
     rig_t rig;
     s_open (&rig, 1, 1);
@@ -94,7 +94,7 @@ Test (slow_log, only_a_request_over_the_setting_is_kept)
                    "It waited 101 ms in the queue of node1, behind other work or its disk.");
 }
 
-Test (slow_log, a_short_time_out_is_kept_and_names_the_silent_replicas)
+Test (slow_requests, a_short_time_out_is_kept_and_names_the_silent_replicas)
 {
     rig_t rig;
     s_open (&rig, 3, 3);
@@ -107,7 +107,7 @@ Test (slow_log, a_short_time_out_is_kept_and_names_the_silent_replicas)
                    "It waited 10 ms for an answer from node2 and node3.");
 }
 
-Test (slow_log, the_receipt_tells_when_each_replica_was_asked_and_the_event_has_no_key)
+Test (slow_requests, the_receipt_tells_when_each_replica_was_asked_and_the_event_has_no_key)
 {
     rig_t rig;
     s_open (&rig, 2, 2);
@@ -130,7 +130,7 @@ Test (slow_log, the_receipt_tells_when_each_replica_was_asked_and_the_event_has_
     s_expect_last (&rig, "ok", "replica", "It waited 300 ms for an answer from node2.");
 }
 
-Test (slow_log, flushes_side_by_side_count_once)
+Test (slow_requests, flushes_side_by_side_count_once)
 {
     rig_t rig;
     s_open (&rig, 3, 3);
@@ -144,7 +144,7 @@ Test (slow_log, flushes_side_by_side_count_once)
                    "It waited 300 ms for a flush to the disk of node2 and node3.");
 }
 
-Test (slow_log, a_late_read_before_the_write_names_its_owner)
+Test (slow_requests, a_late_read_before_the_write_names_its_owner)
 {
     rig_t rig;
     s_open (&rig, 2, 2);
@@ -160,7 +160,7 @@ Test (slow_log, a_late_read_before_the_write_names_its_owner)
     s_expect_last (&rig, "ok", "replica", "It waited 90 ms for an answer from node2.");
 }
 
-Test (slow_log, a_conditional_write_behind_another_one_has_a_conflict)
+Test (slow_requests, a_conditional_write_behind_another_one_has_a_conflict)
 {
     rig_t rig;
     s_open (&rig, 3, 2);
@@ -176,7 +176,7 @@ Test (slow_log, a_conditional_write_behind_another_one_has_a_conflict)
                    "It waited 200 ms for other conditional writes of the key.");
 }
 
-Test (slow_log, a_flood_keeps_the_worst_and_the_latest_and_few_events)
+Test (slow_requests, a_flood_keeps_the_worst_and_the_latest_and_few_events)
 {
     rig_t rig;
     s_open (&rig, 1, 1);
@@ -201,14 +201,14 @@ Test (slow_log, a_flood_keeps_the_worst_and_the_latest_and_few_events)
             }
         }
     }
-    cr_expect_eq (events, SLOW_LOG_EVENTS_COUNT);
+    cr_expect_eq (events, SLOW_REQUESTS_EVENTS_COUNT);
     s_get (&rig, 400);
     cr_assert (s_event (&rig, "slow", &slow_request_schema, &event));
     cr_expect_eq (event.omitted, rounds * each - events);
     codec_clear (&slow_request_schema, &event);
     slow_reply_t list = s_list (&rig);
     cr_expect_eq (list.count, rounds * each + 2);
-    cr_assert_eq (list.requests.count, SLOW_LOG_LATEST_COUNT + SLOW_LOG_SLOWEST_COUNT);
+    cr_assert_eq (list.requests.count, SLOW_REQUESTS_LATEST_COUNT + SLOW_REQUESTS_SLOWEST_COUNT);
     size_t worst = 0, latest = 0;
     for (size_t i = 0; i < list.requests.count; i++) {
         worst += list.requests.items[i].took == 900 * MS;
@@ -219,14 +219,14 @@ Test (slow_log, a_flood_keeps_the_worst_and_the_latest_and_few_events)
     rig_close (&rig);
 }
 
-Test (slow_log, an_old_incident_gives_way_to_quicker_requests)
+Test (slow_requests, an_old_incident_gives_way_to_quicker_requests)
 {
     rig_t rig;
     s_open (&rig, 1, 1);
-    size_t places = SLOW_LOG_LATEST_COUNT + SLOW_LOG_SLOWEST_COUNT;
+    size_t places = SLOW_REQUESTS_LATEST_COUNT + SLOW_REQUESTS_SLOWEST_COUNT;
     for (size_t i = 0; i < places; i++)
         s_get (&rig, 120);
-    rig.drive.wall_ms += SLOW_LOG_FRESH_MS + 1;
+    rig.drive.wall_ms += SLOW_REQUESTS_FRESH_MS + 1;
     for (size_t i = 0; i < places; i++)
         s_get (&rig, 110);
     slow_reply_t list = s_list (&rig);
@@ -237,7 +237,7 @@ Test (slow_log, an_old_incident_gives_way_to_quicker_requests)
     rig_close (&rig);
 }
 
-Test (slow_log, a_pause_is_an_entry_and_no_replica_is_blamed_for_it)
+Test (slow_requests, a_pause_is_an_entry_and_no_replica_is_blamed_for_it)
 {
     rig_t rig;
     s_open (&rig, 2, 2);
@@ -270,7 +270,7 @@ static uint64_t s_stood_still_us (rig_t *rig)
     return stood_still_us;
 }
 
-Test (slow_log, a_node_with_clients_times_a_pause_and_an_idle_one_sleeps)
+Test (slow_requests, a_node_with_clients_times_a_pause_and_an_idle_one_sleeps)
 {
     rig_t rig;
     s_open (&rig, 1, 1);

@@ -1,18 +1,18 @@
-/*  slow_log.c - see slow_log.h. */
-#include "slow_log.h"
+/*  slow_requests.c - see slow_requests.h. */
+#include "slow_requests.h"
 
 #include <stdio.h>
 
 #include "messages/memory.h"
 #include "time_account.h"
 
-void slow_log_clear (slow_log_t *self)
+void slow_requests_clear (slow_requests_t *self)
 {
-    for (size_t i = 0; i < SLOW_LOG_LATEST_COUNT; i++)
+    for (size_t i = 0; i < SLOW_REQUESTS_LATEST_COUNT; i++)
         codec_clear (&slow_request_schema, &self->latest[i]);
-    for (size_t i = 0; i < SLOW_LOG_SLOWEST_COUNT; i++)
+    for (size_t i = 0; i < SLOW_REQUESTS_SLOWEST_COUNT; i++)
         codec_clear (&slow_request_schema, &self->slowest[i]);
-    *self = (slow_log_t){0};
+    *self = (slow_requests_t){0};
 }
 
 /*  Returns the entry's claim to a place among the slowest. That of a free place is the lowest, and
@@ -21,17 +21,17 @@ static int64_t s_claim (const slow_request_t *entry, uint64_t wall_ms)
 {
     if (entry->has == 0)
         return INT64_MIN;
-    if (wall_ms > entry->time + SLOW_LOG_FRESH_MS)
+    if (wall_ms > entry->time + SLOW_REQUESTS_FRESH_MS)
         return -(int64_t) (wall_ms - entry->time);
     return (int64_t) entry->took;
 }
 
 /*  Moves an entry out of the latest ones: to the slowest, or out of the log. */
-static void s_retire (slow_log_t *self, slow_request_t *entry, uint64_t wall_ms)
+static void s_retire (slow_requests_t *self, slow_request_t *entry, uint64_t wall_ms)
 {
     slow_request_t *loser = entry;
     int64_t lowest = s_claim (entry, wall_ms);
-    for (size_t i = 0; i < SLOW_LOG_SLOWEST_COUNT; i++) {
+    for (size_t i = 0; i < SLOW_REQUESTS_SLOWEST_COUNT; i++) {
         int64_t claim = s_claim (&self->slowest[i], wall_ms);
         if (claim < lowest) {
             lowest = claim;
@@ -43,13 +43,14 @@ static void s_retire (slow_log_t *self, slow_request_t *entry, uint64_t wall_ms)
         *loser = *entry;
 }
 
-static void s_publish (slow_log_t *self, slow_request_t event, uint64_t now_us, effects_t *effects)
+static void s_publish (slow_requests_t *self, slow_request_t event, uint64_t now_us,
+                       effects_t *effects)
 {
     if (now_us >= self->second_us) {
         self->second_us = now_us + 1000000;
         self->events = 0;
     }
-    if (self->events == SLOW_LOG_EVENTS_COUNT) {
+    if (self->events == SLOW_REQUESTS_EVENTS_COUNT) {
         self->omitted++;
         return;
     }
@@ -64,17 +65,17 @@ static void s_publish (slow_log_t *self, slow_request_t event, uint64_t now_us, 
 /*  Completes the entry, keeps a copy, and publishes it. */
 static void s_add (coordinator_t *self, slow_request_t *entry, effects_t *effects)
 {
-    slow_log_t *log = &self->slow_log;
+    slow_requests_t *log = &self->slow_requests;
     GIVE (slow_request, entry, node, bytes_text (self->settings.name));
     GIVE (slow_request, entry, time, self->wall_ms);
-    slow_request_t *place = &log->latest[log->count++ % SLOW_LOG_LATEST_COUNT];
+    slow_request_t *place = &log->latest[log->count++ % SLOW_REQUESTS_LATEST_COUNT];
     s_retire (log, place, self->wall_ms);
     codec_copy (&slow_request_schema, entry, place);
     s_publish (log, *entry, self->stepped_us, effects);
 }
 
-void slow_log_note (coordinator_t *self, const operation_t *operation, status_t status,
-                    attempt_list_t receipt, effects_t *effects)
+void slow_requests_note (coordinator_t *self, const operation_t *operation, status_t status,
+                         attempt_list_t receipt, effects_t *effects)
 {
     char sentence[LIMIT_SENTENCE_BYTES];
     slow_request_t entry = {0};
@@ -91,7 +92,7 @@ void slow_log_note (coordinator_t *self, const operation_t *operation, status_t 
     codec_clear (&slow_request_schema, &entry);
 }
 
-void slow_log_note_pause (coordinator_t *self, effects_t *effects)
+void slow_requests_note_pause (coordinator_t *self, effects_t *effects)
 {
     uint64_t took_us = self->pauses.ended_us - self->pauses.began_us;
     if (self->settings.slow_ms == 0 || took_us <= self->settings.slow_ms * UINT64_C (1000))
@@ -107,14 +108,15 @@ void slow_log_note_pause (coordinator_t *self, effects_t *effects)
     s_add (self, &entry, effects);
 }
 
-slow_request_list_t slow_log_list (const slow_log_t *self)
+slow_request_list_t slow_requests_list (const slow_requests_t *self)
 {
     slow_request_list_t list = {
-        .items = memory_new (SLOW_LOG_SLOWEST_COUNT + SLOW_LOG_LATEST_COUNT, sizeof *list.items)};
-    for (size_t i = 0; i < SLOW_LOG_SLOWEST_COUNT; i++)
+        .items = memory_new (SLOW_REQUESTS_SLOWEST_COUNT + SLOW_REQUESTS_LATEST_COUNT,
+                             sizeof *list.items)};
+    for (size_t i = 0; i < SLOW_REQUESTS_SLOWEST_COUNT; i++)
         if (self->slowest[i].has != 0)
             list.items[list.count++] = self->slowest[i];
-    for (size_t i = 0; i < SLOW_LOG_LATEST_COUNT; i++)
+    for (size_t i = 0; i < SLOW_REQUESTS_LATEST_COUNT; i++)
         if (self->latest[i].has != 0)
             list.items[list.count++] = self->latest[i];
     return list;
