@@ -163,17 +163,19 @@ static void s_play (json_t *row)
         if (s_op (json_object_get (json_array_get (calls, i), "do")) < 0)
             return;
     bool overlap = json_is_true (json_object_get (row, "overlap"));
+    char *text = json_dumps (row, 0);
     for (size_t first = 0; first < 2; first++) {
         s_enter_row (json_array_get (calls, first));
         s_enter_row (json_array_get (calls, 1 - first));
-        cr_assert_str_eq (s_take (&s_order.ready), overlap ? "ab" : "a", "%s", json_dumps (row, 0));
+        cr_assert_str_eq (s_take (&s_order.ready), overlap ? "ab" : "a", "%s", text);
         s_leave ('a', CW_OK);
-        cr_assert_str_eq (s_take (&s_order.ready), overlap ? "" : "b", "%s", json_dumps (row, 0));
+        cr_assert_str_eq (s_take (&s_order.ready), overlap ? "" : "b", "%s", text);
         s_leave ('b', CW_OK);
         cr_assert_eq (s_order.lines_count + s_order.waiting, 0);
         s_teardown ();
         s_setup ();
     }
+    free (text);
 }
 
 Test (key_order, pairs_of_calls)
