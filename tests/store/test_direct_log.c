@@ -173,6 +173,18 @@ Test (direct_log, an_abort_reads_records_that_no_flush_has_written)
     s_expect (180);
 }
 
+Test (direct_log, a_read_after_a_failed_write_is_no_damage)
+{
+    store_t *store = s_open_direct (180);
+    char text[16], why[LIMIT_SENTENCE_BYTES];
+    cr_assert_eq (store_put (store, STORE_DATA, bdb_rig_key (text, 1), s_value (99)), STORE_OK);
+    s_direct_error = ENOSPC;
+    cr_assert_neq (bdb_close (&store, why), 0);
+    cr_assert_not_null (strstr (why, "no space"), "%s", why);
+    s_direct_error = 0;
+    s_expect (180);
+}
+
 static void *s_flush (void *store)
 {
     return store_flush (store) == STORE_OK ? store : NULL;

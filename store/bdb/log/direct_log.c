@@ -194,7 +194,7 @@ static int s_write_out (direct_log_t *self)
     pthread_mutex_unlock (&self->appending);
     error = io_error_note (s_write_blocks (self, from, end));
     pthread_mutex_lock (&self->appending);
-    self->has_pending = self->end > end;
+    self->has_pending = error || self->end > end;
     pthread_mutex_unlock (&self->appending);
     return error;
 }

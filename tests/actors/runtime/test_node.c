@@ -7,6 +7,14 @@
 #include "actors/runtime/node.h"
 #include "store/folder.h"
 
+/*  Berkeley DB leaks a transaction that it cannot abort on a failed disk. A node ends then; only a
+ *  test goes on. */
+const char *__lsan_default_suppressions (void);
+const char *__lsan_default_suppressions (void)
+{
+    return "leak:libdb-5.3";
+}
+
 typedef struct {
     config_t config;
     char folder[FOLDER_PATH_BYTES];
