@@ -265,7 +265,7 @@ static ssize_t s_read_page (int file, void *page, size_t size, off_t offset)
 static bool s_recover (work_t *self, uint64_t cache_bytes)
 {
     DB_ENV *env = NULL;
-    io_error_t io_error = 0;
+    io_error_t io_error = {};
     cache_bytes = cache_bytes == STORE_CACHE_AUTO ? CACHE_BYTES_AUTO : cache_bytes;
     cache_bytes = cache_bytes < CACHE_BYTES_MIN ? CACHE_BYTES_MIN : cache_bytes;
     cache_bytes = cache_bytes > CACHE_BYTES_MAX ? CACHE_BYTES_MAX : cache_bytes;
@@ -284,8 +284,8 @@ static bool s_recover (work_t *self, uint64_t cache_bytes)
     }
     vfs_install (false, false);
     io_error_bind (NULL);
-    errno = io_error ? io_error : error;
-    s_check (self, !io_error && error != ENOMEM && error != EMFILE);
+    errno = io_error.first ? io_error.first : error;
+    s_check (self, !io_error.first && error != ENOMEM && error != EMFILE);
     return !error;
 }
 

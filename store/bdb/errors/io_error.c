@@ -29,8 +29,8 @@ int io_error_note (int error)
     if (!s_bound)
         return error;
     if (error)
-        atomic_compare_exchange_strong (s_bound, &none, error);
-    return atomic_load (s_bound);
+        atomic_compare_exchange_strong (&s_bound->first, &none, error);
+    return atomic_load (&s_bound->first);
 }
 
 int io_error_first (void)

@@ -10,12 +10,15 @@
 
 #include <sys/types.h>
 
-/*  The first errno of one store, or 0. */
-typedef _Atomic int io_error_t;
+/*  What the system calls of one store share. It begins zeroed. */
+typedef struct {
+    _Atomic int first;             /* errno, or 0 */
+    struct direct_log *direct_log; /* borrowed; NULL: the store has none (direct_log.h) */
+} io_error_t;
 
 /*  Binds this thread to a store. With NULL, no error is kept. Returns the former binding. */
 io_error_t *io_error_bind (io_error_t *io_error);
-/*  Returns this thread's binding, which identifies its store. */
+/*  Returns this thread's binding, or NULL. */
 const io_error_t *io_error_bound (void);
 
 /*  Records the result of a call, 0 or an errno. Returns the store's first error or 0, which the

@@ -10,11 +10,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
-#include <sys/queue.h>
 #include <unistd.h>
 
 #include "log_ahead.h"
 #include "messages/memory.h"
+#include "store/bdb/errors/io_error.h"
 
 #define BLOCK_BYTES LOG_AHEAD_BLOCK_BYTES
 #define KEPT_BYTES ((size_t) 1 << 20) /* of a buffer; a larger one is freed after its write */
@@ -27,8 +27,6 @@ typedef struct {
 } blocks_t;
 
 struct direct_log {
-    SLIST_ENTRY (direct_log) member;
-    const io_error_t *io_error;
     _Atomic int file;         /* Berkeley DB's descriptor; -1: no file is taken over */
     _Atomic bool has_pending; /* The file lacks bytes that were appended. */
     _Atomic bool refused; /* The file system lacks O_DIRECT, so no further file is taken over. */
@@ -45,43 +43,14 @@ struct direct_log {
     off_t end;
 };
 
-/* ---- the direct logs of the process ---- */
+/* ---- life ---- */
 
-static SLIST_HEAD (, direct_log) s_logs;
-static pthread_mutex_t s_logs_lock = PTHREAD_MUTEX_INITIALIZER;
-
-/*  Returns the direct log of the thread's store, or NULL. */
-static direct_log_t *s_own (void)
-{
-    const io_error_t *bound = io_error_bound ();
-    pthread_mutex_lock (&s_logs_lock);
-    direct_log_t *self = SLIST_FIRST (&s_logs);
-    while (self && self->io_error != bound)
-        self = SLIST_NEXT (self, member);
-    pthread_mutex_unlock (&s_logs_lock);
-    return self;
-}
-
-direct_log_t *direct_log_of (int file)
-{
-    pthread_mutex_lock (&s_logs_lock);
-    direct_log_t *self = SLIST_FIRST (&s_logs);
-    while (self && self->file != file)
-        self = SLIST_NEXT (self, member);
-    pthread_mutex_unlock (&s_logs_lock);
-    return self;
-}
-
-direct_log_t *direct_log_new (const io_error_t *io_error)
+direct_log_t *direct_log_new (void)
 {
     direct_log_t *self = memory_new (1, sizeof *self);
-    self->io_error = io_error;
     self->file = self->direct = -1;
     pthread_mutex_init (&self->writing, NULL);
     pthread_mutex_init (&self->appending, NULL);
-    pthread_mutex_lock (&s_logs_lock);
-    SLIST_INSERT_HEAD (&s_logs, self, member);
-    pthread_mutex_unlock (&s_logs_lock);
     return self;
 }
 
@@ -97,9 +66,6 @@ void direct_log_destroy (direct_log_t **self_p)
     direct_log_t *self = *self_p;
     if (!self)
         return;
-    pthread_mutex_lock (&s_logs_lock);
-    SLIST_REMOVE (&s_logs, self, direct_log, member);
-    pthread_mutex_unlock (&s_logs_lock);
     s_close_direct (self); /* A failed environment may leave its files open. */
     pthread_mutex_destroy (&self->writing);
     pthread_mutex_destroy (&self->appending);
@@ -218,6 +184,19 @@ static void s_open (direct_log_t *self, int file, const char *path, off_t end)
 }
 
 /* ---- calls of vfs.c ---- */
+
+/*  Returns the direct log of the thread's store, or NULL. */
+static direct_log_t *s_own (void)
+{
+    const io_error_t *bound = io_error_bound ();
+    return bound ? bound->direct_log : NULL;
+}
+
+direct_log_t *direct_log_of (int file)
+{
+    direct_log_t *self = s_own ();
+    return self && self->file == file ? self : NULL;
+}
 
 direct_log_t *direct_log_vacant (void)
 {
