@@ -472,6 +472,7 @@ class Usage(harness.Case):
             source = source.replace("decided_option (", '(options, "--if-unchanged"').replace("DECIDED_OPTION", '"--if-unchanged"')
             source = re.sub(r"key_(find|selection_new) \(", '(options, "--database"', source).replace("KEY_DATABASE_OPTION", '"--database"')
             source = source.replace("auth_read_password (", '(options, "--password" (options, "--short-password"')
+            source = source.replace("event_since (", '(options, "--since"')
             source = source.replace("gateway_begin (", '(options, "--token"')
             source = re.sub(r"\[PATTERNS_\w+\] =", "(options,", source)  # key_patterns.c has a table of the names that it reads
             source = re.sub(r"faults\[\] = .*", lambda table: table[0].replace('"--', '(options, "--'), source)  # so has cmd_simulate.c
