@@ -653,7 +653,7 @@ typedef void (cw_done_t) (void *argument, cw_call_t *call, const char *error);
  *  empty result unless an option rules that out, such as `with_result`.
  *
  *  The calls on one key take effect in the order in which they were started, and before a later
- *  blocking call or batch. Calls whose order cannot matter overlap: reads, increments without a
+ *  blocking call or batch. Calls whose order cannot matter overlap: reads, increments with the same
  *  ttl, and writes of different fields. A write that has ended as CW_UNKNOWN may still take effect
  *  later.
  *

@@ -36,7 +36,7 @@ static loop_use_t s_use (const call_t *call)
     if (request->if_unchanged.size > 0 || request->persist)
         return USE_KEY;
     if (HAS (request, request, amount))
-        return request->ttl > 0 ? USE_KEY : USE_ADDS;
+        return USE_ADDS;
     if (request->changes.count > 0)
         return request->ttl > 0 ? USE_KEY : USE_FIELDS;
     return request->field.size > 0 ? USE_FIELDS : USE_KEY;

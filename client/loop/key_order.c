@@ -21,8 +21,10 @@
 typedef struct key_order_turn call_turn_t;
 typedef struct key_line line_t;
 
-/*  Claims of the same mode share a line, except those of CLAIM_ALONE. */
-typedef enum { CLAIM_ALONE, CLAIM_READ, CLAIM_FIELDS, CLAIM_ADD } claim_mode_t;
+/*  Claims of the same mode share a line, except those of CLAIM_ALONE. An increment with a ttl
+ *  claims its whole key, in the mode CLAIM_ADD plus that ttl. */
+typedef uint64_t claim_mode_t;
+enum { CLAIM_ALONE, CLAIM_READ, CLAIM_FIELDS, CLAIM_ADD };
 
 typedef struct claim {
     call_turn_t *turn;
@@ -202,6 +204,8 @@ static claim_mode_t s_key_mode (const loop_job_t *job)
     for (size_t i = 0; i < job->changes.count; i++)
         if (job->changes.items[i].field.size == 0 && !s_adds (&job->changes.items[i]))
             return CLAIM_ALONE;
+    if (job->use == USE_ADDS && job->ttl > 0)
+        return CLAIM_ADD + (claim_mode_t) job->ttl;
     return job->use == USE_READS ? CLAIM_READ : job->use == USE_KEY ? CLAIM_ALONE : CLAIM_FIELDS;
 }
 

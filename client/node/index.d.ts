@@ -304,7 +304,7 @@ export class CartwheelError extends Error {
  *  alive. A worker thread may end at any time, also during a call.
  *
  *  Calls on one key take effect in the order in which they were made: a call waits until the earlier
- *  ones have ended. Reads still overlap with reads, increments without a `ttl` with each other, and
+ *  ones have ended. Reads still overlap with reads, increments with those of the same `ttl`, and
  *  writes with those of different fields. That wait counts against `queueTimeout`, and not against
  *  `timeout`. A write that has ended as `unknown` may still take effect later. */
 export class Client {

@@ -8,7 +8,7 @@
 // @ts-check
 import { plainOf } from "./fields.js";
 
-/** @typedef {"read" | "parts" | "add" | "alone"} Mode Calls of the same mode may overlap, unless that is `alone`. */
+/** @typedef {"read" | "parts" | "add" | `add for ${number}` | "alone"} Mode Calls of the same mode may overlap, unless that is `alone`. */
 /** @typedef {{ mode: Mode, fields?: Map<string, Mode> }} Access What a call does to its key, and to each field that it writes. */
 /** @typedef {{ mode: Mode, size: number, waiting: Place[] | null, next: Group | null }} Group */
 /** @typedef {{ lines: Map<string, Line>, name: string, first: Group, last: Group, fields: Map<string, Line> | null }} Line */
@@ -23,7 +23,8 @@ export const ALONE = { mode: "alone" };
 export function accessOf (request) {
   const { op } = request;
   if (op === "get" || op === "ttl") return READ;
-  if (op === "expire" || op === "persist" || request.if_unchanged || request.persist || (request.ttl && op !== "put")) return ALONE;
+  if (op === "expire" || op === "persist" || request.if_unchanged || request.persist) return ALONE;
+  if (request.ttl && op !== "put") return op === "add" ? { mode: `add for ${request.ttl}` } : ALONE;
   /** @type {Map<string, Mode>} */
   const fields = new Map();
   for (const change of request.changes ?? [request]) {

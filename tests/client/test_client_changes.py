@@ -159,8 +159,7 @@ class ThreeNodes(Case):
         self.addCleanup(proxy.close)
         proxy.order("cut")
         self.caller.connect(proxy.endpoints, timeout=CALL_MS, discovery=False)
-        # Only adds without a ttl overlap.
-        self.together({"do": "add", "amount": amount, **({} if amount % 100 else {"ttl": HOUR})} for amount in range(600))
+        self.together({"do": "add", "amount": amount, "ttl": HOUR} for amount in range(600))
         self.assertEqual(self.ok("get", key=self.key, r=3, timeout=20000)["count"], sum(range(600)))
 
     def test_an_add_after_the_end_of_its_node(self):

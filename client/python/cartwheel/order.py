@@ -52,8 +52,10 @@ def of_request(request: Map) -> Claims:
     changes = request.get("changes", [request])
     fields = [one.get("field") for one in changes if one["op"] != "add"]
     sets_expiry = op != "put" and (request.get("ttl") is not None or request.get("persist"))
-    if None in fields or sets_expiry or request.get("if_unchanged"):
+    if None in fields or request.get("if_unchanged"):
         return {key: ALONE}
+    if sets_expiry:
+        return {key: (ADD, request["ttl"]) if op == "add" and request.get("ttl") else ALONE}
     return writing(key, fields, [one.get("field") or b"" for one in changes if one["op"] == "add"])
 
 
