@@ -177,7 +177,7 @@ static void s_ring (loop_t *self)
 }
 
 /*  Tells the driver of the tasks that have arrived. Callers that were woken together tend to come
- *  back together, so the bell waits until the last of them runs. Their tasks then share a bundle. */
+ *  back together, so the bell waits until the last of them runs. They then share a bundle. */
 static void s_announce (loop_t *self)
 {
     if (self->waking_count == 0 && !TAILQ_EMPTY (&self->arrived))

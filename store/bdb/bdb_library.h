@@ -8,7 +8,8 @@
 #define CARTWHEEL_BDB_LIBRARY_H
 
 /*  Returns true if the library has the major and minor version of the header, and cursors that
- *  leaf_index.h can move. Otherwise `why` (LIMIT_SENTENCE_BYTES) says what differs. Call it before any other use of the store. */
+ *  leaf_index.h can move. Otherwise `why` (LIMIT_SENTENCE_BYTES) says what differs. Call it before
+ *  any other use of the store. */
 bool bdb_library_fits (char *why);
 
 #endif
