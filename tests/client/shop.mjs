@@ -45,12 +45,15 @@ function valueOf (word) {
 
 const wordOf = (value) => `${value}`.split(" ")[0];
 
-/*  Makes a call and writes down how it went. Returns its reply, or null. */
+/*  The end of the last call on each cart, and starvedMs then. */
+const lastEnds = new Map();
+
+/*  Makes a call and writes down how it went. Returns its reply, or null. The workers' calls on one cart
+ *  take turns, and a call's time-out begins with its turn. */
 async function note (op, key, word, call) {
   let status, reply;
   for (let tries = 0; tries < TRIES && (tries === 0 || status === "unknown"); tries++) {
-    const starved = starvedMs();
-    const began = nowMs();
+    const made = [nowMs(), starvedMs()];
     [status, reply] = ["ok", null];
     try {
       reply = await call();
@@ -60,6 +63,8 @@ async function note (op, key, word, call) {
       status = error.status;
     }
     const ended = nowMs();
+    const [began, starved] = lastEnds.get(key)?.[0] > made[0] ? lastEnds.get(key) : made;
+    if (kind === "cart") lastEnds.set(key, [ended, starvedMs()]);
     writeSync(1, `${op} ${key} ${word} ${status} ${began.toFixed(3)} ${ended.toFixed(3)} ${(starvedMs() - starved).toFixed(3)}\n`);
   }
   return reply;
