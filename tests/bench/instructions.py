@@ -27,7 +27,7 @@ LOADS = {"pipeline": ("open", 1, "memory", PIPELINE),
          "token": ("token", 1, "memory", PIPELINE),
          "one client": ("open", 1, "bdb", 1),
          "one client, three nodes": ("open", 3, "bdb", 1)}
-SETTINGS = {"conflict/policy": "last-write-wins", "monitor/interval": 3600000, "request/slow": 20000}
+SETTINGS = {"conflict/policy": "last-write-wins", "monitor/interval": 3600000}
 OPS = {"put": {"op": "put", "value": bytes(100)}, "get": {"op": "get"}}
 
 
@@ -86,7 +86,9 @@ def measure(program, load, label):
     way, nodes, engine, depth = LOADS[load]
     kind, figures = Cluster if way == "open" else Secure, {}
     options = {"start": False} if way == "open" else {}
-    with kind(nodes, engine=engine, settings=SETTINGS, **options) as cluster:
+    # Callgrind would make each request a slow one. An older program may lack that setting.
+    settings = {**SETTINGS, "request/slow": 20000} if program == harness.program() else SETTINGS
+    with kind(nodes, engine=engine, settings=settings, **options) as cluster:
         for node in cluster.nodes:
             wrap(node, program)
         with contextlib.closing(connect(cluster, way)) as client:
