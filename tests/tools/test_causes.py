@@ -145,7 +145,9 @@ class Causes(harness.Case):
         self.assertEqual({words.split()[0] for words in WORDS + SECURED} | OTHERS, set(COMMANDS))
         rows = self.rows()
         several = {"several": rows.pop("no token, and a closed port")}
-        self.compare(self.run_command, WORDS, rows)
+        no_token = rows["no token"]
+        self.compare(self.run_command, [words for words in WORDS if words != "create"], rows)
+        self.compare(self.run_command, ["create"], rows | {"no token": (*no_token[:3], "needs the cluster's secret")})
         self.compare(self.run_command, SECURED, {name: row for name, row in rows.items() if "token" in name and row[1]})
         self.compare(self.run_command, ["get k", "keys", "watch"], several)
 
