@@ -35,9 +35,9 @@ int failure_set (failure_t *self, const char *doing, int error)
 
 bool failure_enter (failure_t *self)
 {
+    io_error_bind (&self->io_error); /* A failed store still aborts its batch, and closes. */
     if (self->failed)
         return false;
-    io_error_bind (&self->io_error);
     int error = io_error_first ();
     if (error)
         failure_set (self, "writing", error);
