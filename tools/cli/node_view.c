@@ -41,6 +41,11 @@ uint64_t *node_view_ids (const status_reply_t *status, node_view_by_t by)
     return ids;
 }
 
+bool node_view_is_in_state (const member_status_t *member, const char *state)
+{
+    return bytes_equal (member->state, bytes_text (state));
+}
+
 const member_status_t *node_view_find (const status_reply_t *status, bytes_t name)
 {
     for (size_t i = 0; i < status->members.count; i++)

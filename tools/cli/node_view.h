@@ -6,6 +6,8 @@
 
 #include "core/machines.h"
 
+/*  Returns true if the member has this state, such as "up". */
+bool node_view_is_in_state (const member_status_t *member, const char *state);
 /*  Returns the first member of that name, or NULL. */
 const member_status_t *node_view_find (const status_reply_t *status, bytes_t name);
 /*  Returns the member that has sent the reply, or NULL if it is not listed. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "tools/cli/node_view.h"
 #include "tools/common/print.h"
 
 /*  A summary of the other members' answers. It owns both names; each is NULL if no member fits. */
@@ -51,7 +52,7 @@ static const member_status_t *s_find_unready (const status_reply_t *status,
     for (size_t i = 0; i < status->members.count; i++) {
         const member_status_t *member = &status->members.items[i];
         const answer_t *reply = replies_find (replies, member->name);
-        if (s_is_other (status, member) && bytes_equal (member->state, bytes_text ("up")) &&
+        if (s_is_other (status, member) && node_view_is_in_state (member, "up") &&
             member->rebuilding == 0 && reply && s_is_unready (reply))
             return member;
     }

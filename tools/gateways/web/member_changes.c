@@ -45,11 +45,6 @@ static void s_clear_row (member_change_row_t *row)
 
 /* ---- the view ---- */
 
-static bool s_is (const member_status_t *member, const char *state)
-{
-    return bytes_equal (member->state, bytes_text (state));
-}
-
 /*  Returns the member of that name, or else a shard of its node, or NULL. */
 static const member_status_t *s_listed (const status_reply_t *view, bytes_t name)
 {
@@ -64,7 +59,7 @@ static bool s_is_up (const status_reply_t *view, const member_status_t *lead)
 {
     for (size_t i = 0; i < view->members.count; i++)
         if (node_view_includes (lead, &view->members.items[i]) &&
-            !s_is (&view->members.items[i], "up"))
+            !node_view_is_in_state (&view->members.items[i], "up"))
             return false;
     return true;
 }
@@ -72,11 +67,12 @@ static bool s_is_up (const status_reply_t *view, const member_status_t *lead)
 static member_step_t s_step_of_member (member_step_t before, const status_reply_t *view,
                                        const member_status_t *member, bool rests)
 {
-    if (s_is (member, "leaving"))
+    if (node_view_is_in_state (member, "leaving"))
         return CHANGE_LEAVING;
     if (before == CHANGE_LEAVING)
         return CHANGE_LEAVE_CANCELLED;
-    if (before == CHANGE_JOINING || before >= CHANGE_VANISHED || s_is (member, "joining"))
+    if (before == CHANGE_JOINING || before >= CHANGE_VANISHED ||
+        node_view_is_in_state (member, "joining"))
         return rests && s_is_up (view, member) ? CHANGE_JOINED : CHANGE_JOINING;
     return before;
 }

@@ -295,7 +295,7 @@ void poller_meet (poller_t *self, const status_reply_t *status)
 static bool s_takes_part_in_rebuild (const status_reply_t *status)
 {
     const member_status_t *own = node_view_own (status);
-    return own && own->rebuilding > 0 && bytes_equal (own->state, bytes_text ("up"));
+    return own && own->rebuilding > 0 && node_view_is_in_state (own, "up");
 }
 
 static void s_take_status (poller_t *self, target_t *target, answer_t *answer)
