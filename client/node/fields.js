@@ -33,8 +33,8 @@ export function idsOf (argument, names, least = 1) {
 const spellingsOf = (id, prefix = MEMBER) => [id, prefix + id].filter((one) => one.length <= NAME_BYTES);
 
 /** A field's name without the prefix of a member.
- *  @type {(id: string) => string} */
-export const plainOf = (id) => (id.startsWith(MEMBER) ? id.slice(MEMBER.length) : id);
+ *  @type {(id: string, prefix?: string) => string} */
+export const plainOf = (id, prefix = MEMBER) => (id.startsWith(prefix) ? id.slice(prefix.length) : id);
 
 /** The same for several names, as a get takes them.
  *  @type {(ids: Set<string>, prefix?: string) => Buffer[]} */

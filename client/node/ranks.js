@@ -1,11 +1,11 @@
 /*  ranks.js - `top` and `rank`: gets with `ranks`, which show only the fields that are asked for.
  *
  *  The node sorts the fields, and counts its ranks from the lowest score. It does not send the
- *  scores, so they are computed here, by the rule of core/key/score.h.
+ *  scores, so they are computed here, by the rule of messages/score.h.
  */
 // @ts-check
 import { bytesOf, getRequest, lengthOf, only } from "./arguments.js";
-import { namesOf } from "./fields.js";
+import { namesOf, plainOf } from "./fields.js";
 import { nameOf, toBuffer } from "./reply.js";
 
 /** @typedef {{ name: Uint8Array, values: Uint8Array[], count?: number | bigint, rank: number }} Field */
@@ -47,8 +47,8 @@ export const rankRequest = (key, name, options) =>
 
 /** @type {(reply: { fields?: Field[] }) => [string | Buffer, number][]} */
 export const topOf = ({ fields = [] }) => fields.toSorted((a, b) => b.rank - a.rank).map((field) => {
-  const name = toBuffer(field.name);
-  return [nameOf(name.subarray(name.toString("latin1", 0, SORTED.length) === SORTED ? SORTED.length : 0)), scoreOf(field)];
+  const name = plainOf(toBuffer(field.name).toString("latin1"), SORTED);
+  return [nameOf(Buffer.from(name, "latin1")), scoreOf(field)];
 });
 
 /** Of a name in both spellings, the better rank counts. @type {(reply: { fields?: Field[], omitted: number[] }) => number | null} */
