@@ -143,8 +143,7 @@ typedef struct dispatch {
     /* Set by dispatcher_start: it is a call of the library, and no bulk request. It keeps to the
      * order of its nodes, or follows direct_routing.h, and its error has advice. */
     bool single;
-    uint32_t
-        sent_count; /* The dispatcher counts here the tries of all its requests that are sent. */
+    uint32_t sent_count; /* The dispatcher counts each sent try of the job's requests here. */
 
     /* dispatch_begin zeroes the rest. */
     dispatch_state_t state;

@@ -21,7 +21,7 @@
 typedef struct loop loop_t;
 typedef struct loop_task loop_task_t;
 
-/*  What a request does to its key. The `changes` of a write may widen USE_FIELDS to USE_KEY. */
+/*  A request uses its key in one of these ways. A write's `changes` may widen USE_FIELDS. */
 typedef enum { USE_READS, USE_ADDS, USE_FIELDS, USE_KEY } loop_use_t;
 
 /*  Embed it in your struct, and set the caller's members of `job` except `group`. */

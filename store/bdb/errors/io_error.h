@@ -10,7 +10,7 @@
 
 #include <sys/types.h>
 
-/*  What the system calls of one store share. It begins zeroed. */
+/*  The system calls of one store share this state. It begins zeroed. */
 typedef struct {
     _Atomic int first;             /* errno, or 0 */
     struct direct_log *direct_log; /* borrowed; NULL: the store has none (direct_log.h) */

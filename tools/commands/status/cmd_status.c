@@ -133,7 +133,7 @@ static warnings_t s_warn_of_asides (const replies_t *replies)
     return warnings;
 }
 
-/*  What the output is made of. */
+/*  The text and the JSON of `status` are both printed from these findings. */
 typedef struct {
     const answer_t *own;      /* of the node that was asked */
     const replies_t *replies; /* of all members that have answered; `own` is the first */

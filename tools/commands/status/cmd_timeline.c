@@ -258,8 +258,7 @@ const command_t command_timeline = {
             "afterwards. Times come from each node's own clock. Nodes that do not answer are "
             "reported on standard error.\n\n"
             "The topics are those of `cartwheel monitor`, except slow. By default all but stats "
-            "are shown, and "
-            "related events are combined into one line.",
+            "are shown, and related events are combined into one line.",
     .example = "  cartwheel timeline --since 10m member peer log\n",
     .options = s_options,
     .completions = "stats member peer transfer handoff repair store log",

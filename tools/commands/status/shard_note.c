@@ -9,7 +9,7 @@
 #include "tools/cli/node_view.h"
 #include "tools/common/print.h"
 
-/*  What the shards of one node report. */
+/*  A row combines the reports of one node's shards. */
 typedef struct {
     bytes_t name;
     unsigned advised;                /* the highest advice, or 0 */

@@ -24,7 +24,7 @@
 #define STATS(field) RECORD_FIELD (stats_reply, field)
 #define GATEWAY(field) RECORD_FIELD (gateway_status, field)
 
-/*  What one scrape is made of. */
+/*  All metrics of one scrape are written from this view of the cluster. */
 typedef struct {
     FILE *out;
     const poller_t *poller;
