@@ -121,6 +121,16 @@ class Bench(harness.Case):
             for name in "etcd", "MongoDB", "Valkey":
                 self.assertRegex(done.stdout, r"\| F: read, modify, write \| %s [\d.]+ \| \d|%s is left out, because" % (name, name))
 
+    def test_ycsb_compares_settings_on_text(self):
+        with tempfile.NamedTemporaryFile() as text:
+            text.write(b"".join(b"line %d\n" % number for number in range(1500000)))
+            text.flush()
+            done = self.ycsb(STORES="cartwheel", TEXT=text.name, SETTINGS="store/cache=8MB", COMPARE="store/durability=periodic")
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertRegex(done.stdout, r"\| F: read, modify, write \| Cartwheel [\d.]+, store/durability = periodic \| \d")
+            text.truncate(1000)
+            self.assertIn("TEXT must name a file of", self.ycsb(STORES="cartwheel", TEXT=text.name).stderr)
+
     def test_ycsb_writes_only_whole_tables(self):
         done = subprocess.run([sys.executable, "-B", os.path.join(SOURCE, "tests/bench/ycsb.py")], capture_output=True, text=True,
                               env=dict(os.environ, WRITE="1", PATH=self.temporary, PEERS_FOLDER=self.temporary,

@@ -11,6 +11,9 @@ Variables, which follow the command, as in `make bench OF=ycsb ROUNDS=1`:
   KEYS          records (50000); 1 measures a hot key
   RECORD_BYTES  of each (1000)
   UNIFORM       1 chooses all records equally often
+  TEXT          a file of 17 MB or more, from which the records are cut; without it they are random bytes
+  SETTINGS      of all nodes of Cartwheel, such as 'store/cache=24MB'
+  COMPARE       further settings, with which Cartwheel runs as one more store, such as 'store/compression=zstd'
   FIELDS        of a record, 1 or 10 (1); an update writes one of them
   WORKLOADS     some of: A B C F (all)
   STORES        some of: cartwheel cartwheel-apart etcd mongodb valkey (all that are installed); the 64 threads of `cartwheel` share
@@ -32,7 +35,7 @@ from pathlib import Path
 import harness
 import tables
 from churn_rig import BUILD
-from ycsb_stores import Cartwheel, CartwheelApart, Etcd, MongoDB, Store, Valkey, other_build
+from ycsb_stores import Cartwheel, CartwheelApart, Etcd, MongoDB, Store, Valkey, other_build, other_settings, settings_in
 
 ROUNDS = int(os.environ.get("ROUNDS") or 3)
 SECONDS = float(os.environ.get("RUN_SECONDS") or 10)
@@ -52,7 +55,8 @@ def choose_stores() -> dict[str, type[Store]]:
     """Returns the stores by their titles, and names those that are left out."""
     chosen = {}
     before = [other_build(BEFORE, variant) for variant in (", before", ", before, again") if BEFORE]
-    for kind in [*map(STORES.__getitem__, tables.choose("STORES", list(STORES))), *before]:
+    compared = [other_settings(settings) for settings in [settings_in("COMPARE")] if settings]
+    for kind in [*map(STORES.__getitem__, tables.choose("STORES", list(STORES))), *before, *compared]:
         version = kind.version()
         if version is None:
             print(f"{kind.name} is left out, because it is not installed; `make peers` fetches it")
@@ -139,10 +143,10 @@ def write_readme(results: Results, kinds: dict[str, type[Store]]) -> None:
 
 def main() -> None:
     kinds, workloads, writes = choose_stores(), tables.choose("WORKLOADS", list(WORKLOADS)), os.environ.get("WRITE") == "1"
-    unusual = any(map(os.environ.get, ("RECORD_BYTES", "UNIFORM", "BENCH_BEFORE")))
+    unusual = any(map(os.environ.get, ("RECORD_BYTES", "UNIFORM", "TEXT", "SETTINGS", "COMPARE", "BENCH_BEFORE")))
     if writes and (len(kinds) < len(STORES) or len(workloads) < len(WORKLOADS) or SECONDS < 10 or unusual):
-        sys.exit("WRITE=1 replaces whole tables, so it needs all STORES and WORKLOADS, turns of 10 s or more, the default records, "
-                 "and no BENCH_BEFORE")
+        sys.exit("WRITE=1 replaces whole tables, so it needs all STORES and WORKLOADS, turns of 10 s or more, the default records "
+                 "and settings, and no BENCH_BEFORE")
     load_average = os.getloadavg()[0]
     results, faults = measure(kinds, workloads)
     rounds = f"Medians of {ROUNDS} turns" if ROUNDS > 1 else "One run: turns"

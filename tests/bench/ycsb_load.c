@@ -4,7 +4,7 @@
  *
  *  As in YCSB, each client is a thread that waits for its reply. The clients take the arguments
  *  ENDPOINTS in rotation. A tenth more time warms up. The result is one line of JSON. The variables
- *  RECORD_BYTES and UNIFORM are those of ycsb.py.
+ *  RECORD_BYTES, UNIFORM and TEXT are those of ycsb.py.
  *
  *  Records are chosen as YCSB does: Zipfian ranks among 10^10 items, by the method of Gray and
  *  others ("Quickly generating billion-record synthetic databases", 1994), are hashed onto them.
@@ -87,6 +87,28 @@ static uint32_t s_choose_record (client_t *self)
     if (share * zeta >= first_two)
         rank = (uint64_t) (items * pow (eta * (share - 1) + 1, 1 / (1 - theta)));
     return (uint32_t) (s_scramble (rank) % self->turn->records);
+}
+
+/*  Returns the bytes from which values are cut: random ones, or the beginning of a file. Each turn
+ *  has the same. A shorter file is refused, because its repetitions would compress too well. */
+static uint8_t *s_new_pool (const char *path)
+{
+    const size_t size = POOL_BYTES + RECORD_BYTES_MAX;
+    uint8_t *pool = memory_new (size, 1);
+    if (path && *path) {
+        FILE *file = fopen (path, "rb");
+        if (!file || fread (pool, 1, size, file) != size) {
+            fprintf (stderr, "ycsb_load: TEXT must name a file of %zu bytes or more\n", size);
+            exit (2);
+        }
+        fclose (file);
+        return pool;
+    }
+    rng_t rng;
+    rng_seed (&rng, 1);
+    for (size_t i = 0; i < size; i += 8)
+        bytes_write_number (pool + i, rng_next (&rng), 8);
+    return pool;
 }
 
 static bytes_t s_make_value (const turn_t *turn, head_t head, uint8_t *room)
@@ -274,11 +296,7 @@ int main (int argc, char **argv)
         fputs ("usage: ycsb_load STORE load|A|B|C|F RECORDS 1|10 SECONDS ENDPOINTS...\n", stderr);
         return 2;
     }
-    rng_t rng;
-    rng_seed (&rng, 1); /* Each turn has the same pool. */
-    turn.pool = memory_new (POOL_BYTES + RECORD_BYTES_MAX, 1);
-    for (size_t i = 0; i < POOL_BYTES + RECORD_BYTES_MAX; i += 8)
-        bytes_write_number (turn.pool + i, rng_next (&rng), 8);
+    turn.pool = s_new_pool (getenv ("TEXT"));
     turn.answered_ns = memory_new (WRITES_COUNT, sizeof *turn.answered_ns);
     turn.floors_ns = memory_new ((size_t) turn.records * turn.fields, sizeof *turn.floors_ns);
     s_take_turn (&turn, seconds, argv + 6, (size_t) argc - 6);

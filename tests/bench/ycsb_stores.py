@@ -22,6 +22,14 @@ START_SECONDS = 120
 PATH = os.pathsep.join([str(Path(os.environ.get("PEERS_FOLDER") or BUILD / "peers").resolve() / "bin"), os.environ.get("PATH", "")])
 
 
+def settings_in(variable: str) -> dict[str, str]:
+    """Returns the settings in a variable such as 'store/cache=24MB store/compression=zstd'."""
+    words = os.environ.get(variable, "").split()
+    if not all("=" in word for word in words):
+        raise SystemExit(f"{variable} must have words such as store/cache=24MB")
+    return dict(word.split("=", 1) for word in words)
+
+
 class Store:
     name: str
     program: str
@@ -85,11 +93,12 @@ class Store:
 
 
 class Cartwheel(Store):
-    """The nodes have default settings, and all threads share one client."""
+    """The nodes have default settings but for $SETTINGS, and all threads share one client."""
     name, program = "Cartwheel", harness.program()
+    settings: dict[str, str] = {}
 
     def start(self) -> None:
-        cluster = self.stack.enter_context(Cluster(SERVERS, settings=DEFAULTS, start=False))
+        cluster = self.stack.enter_context(Cluster(SERVERS, settings={**DEFAULTS, **settings_in("SETTINGS"), **self.settings}, start=False))
         for node in cluster.nodes:
             node.program = self.program
         cluster.start()
@@ -111,6 +120,11 @@ class CartwheelApart(Cartwheel):
 def other_build(program: str, variant: str) -> type[Store]:
     """Returns a store with the nodes of another `cartwheeld`, and the client of this build."""
     return type("OtherBuild", (Cartwheel,), {"program": str(Path(program).resolve()), "variant": variant})
+
+
+def other_settings(settings: dict[str, str]) -> type[Store]:
+    """Returns a store with this build and further settings."""
+    return type("OtherSettings", (Cartwheel,), {"settings": settings, "variant": "".join(f", {name} = {value}" for name, value in settings.items())})
 
 
 class Etcd(Store):
