@@ -17,6 +17,7 @@ unit_tests += %D%/unit
 	%D%/test_checkpoint.c \
 	%D%/test_checksum.c \
 	%D%/test_direct_log.c \
+	%D%/test_erasure.c \
 	%D%/test_eviction.c \
 	%D%/test_extents.c \
 	%D%/test_host_limits.c \

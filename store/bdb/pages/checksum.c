@@ -40,3 +40,11 @@ UNCHECKED __attribute__ ((weak, used)) uint32_t checksum_bytes (void *database, 
         sum = sum * BASE + *next;
     return sum;
 }
+
+uint32_t checksum_share (const void *data, uint32_t size, uint32_t behind)
+{
+    uint32_t share = checksum_bytes (NULL, data, size);
+    for (uint32_t power = BASE; behind > 0; behind >>= 1, power *= power)
+        share *= behind & 1 ? power : 1;
+    return share;
+}

@@ -17,4 +17,8 @@
 /*  `database` is not used. */
 uint32_t checksum_bytes (void *database, const void *data, uint32_t size) __asm__ (CHECKSUM_SYMBOL);
 
+/*  Returns the amount by which the checksum falls if `size` bytes become zeros. The checksum covers
+ *  `behind` further bytes after them. */
+uint32_t checksum_share (const void *data, uint32_t size, uint32_t behind);
+
 #endif

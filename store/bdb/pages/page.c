@@ -3,6 +3,7 @@
 
 #include <assert.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "checksum.h"
@@ -120,6 +121,48 @@ size_t page_free_bytes (const uint8_t *page)
     return header.used > index_end ? header.used - index_end : 0;
 }
 
+/*  Returns the bytes of a page that Berkeley DB never reads, also not in a recovery or an abort. */
+static bytes_t s_unused (bytes_t page)
+{
+    if (page.size < PAGE_BYTES_MIN || page.size > PAGE_BYTES_MAX)
+        return (bytes_t){0};
+    page_header_t header = page_header (page.data);
+    size_t begin = LEAF_HEADER_BYTES, end = page.size;
+    if (header.type == PAGE_LEAF || header.type == PAGE_INNER) {
+        begin += header.items * LEAF_ITEM_INDEX_BYTES;
+        end = header.items > 0 ? header.used : end; /* `used` cannot hold 65,536. */
+    } else if (header.type == PAGE_OVERFLOW)
+        begin += header.used;
+    else if (header.type != PAGE_FREE)
+        return (bytes_t){0};
+    return begin < end && end <= page.size ? bytes_view (page.data + begin, end - begin)
+                                           : (bytes_t){0};
+}
+
+/*  Most unused space is erased already, and a comparison is much faster than the checksum. */
+bool page_erase_unused (bytes_t page, uint8_t *copy)
+{
+    static const uint8_t zeros[256];
+    bytes_t unused = s_unused (page);
+    uint32_t share = 0;
+    bool found = false;
+    for (size_t at = 0, size; at < unused.size; at += size) {
+        const uint8_t *piece = unused.data + at;
+        size = MIN (sizeof zeros, unused.size - at);
+        if (memcmp (piece, zeros, size) == 0)
+            continue;
+        size_t behind = page.size - (size_t) (piece - page.data) - size;
+        share += checksum_share (piece, (uint32_t) size, (uint32_t) behind);
+        found = true;
+    }
+    if (!found)
+        return false;
+    memcpy (copy, page.data, page.size);
+    memset (copy + (unused.data - page.data), 0, unused.size);
+    s_set_word (copy + offsetof (page_header_t, checksum), page_header (copy).checksum - share);
+    return true;
+}
+
 uint32_t page_next_free (const uint8_t *page, uint32_t number)
 {
     return number == 0 ? s_word (page + AT_FREE) : page_header (page).next;
@@ -142,12 +185,24 @@ bool page_is_plausible (const uint8_t *page, uint32_t number)
     return page_header (page).number == number && page_header (page).type <= PAGE_OVERFLOW;
 }
 
+/*  Reads the first LEAF_HEADER_BYTES of a file. Returns false if that is no B-tree. */
+static bool s_read_head (int file, uint8_t *head)
+{
+    return pread (file, head, LEAF_HEADER_BYTES, 0) == LEAF_HEADER_BYTES &&
+           s_word (head + AT_MAGIC) == TREE_MAGIC;
+}
+
 uint32_t page_size_of (int file)
 {
-    uint8_t head[AT_SIZE + sizeof (uint32_t)];
-    bool tree =
-        pread (file, head, sizeof head, 0) == sizeof head && s_word (head + AT_MAGIC) == TREE_MAGIC;
-    return tree ? s_word (head + AT_SIZE) : 0;
+    uint8_t head[LEAF_HEADER_BYTES];
+    return s_read_head (file, head) ? page_meta_size (head) : 0;
+}
+
+bool page_file_has_layout (int file, size_t size)
+{
+    uint8_t head[LEAF_HEADER_BYTES];
+    return s_read_head (file, head) && page_meta_size (head) == size &&
+           head[AT_FLAGS] & META_HAS_CHECKSUMS;
 }
 
 void page_make_meta (uint8_t *page, uint32_t size, uint32_t pages, const uint8_t *file_id)

@@ -56,6 +56,10 @@ bool page_item (const uint8_t *page, size_t size, size_t index, page_item_t *ite
 bool page_child (const uint8_t *page, size_t size, size_t index, bytes_t *min, uint32_t *child);
 /*  The room between a leaf's index and its items. */
 size_t page_free_bytes (const uint8_t *page);
+/*  Copies a page into `copy` (PAGE_BYTES_MAX), with zeros in its unused space. The checksum is
+ *  adjusted and not computed anew, so a damaged page stays damaged. Returns false, and copies
+ *  nothing, if that space has only zeros. The input may be any bytes of any size. */
+bool page_erase_unused (bytes_t page, uint8_t *copy);
 /*  The free page behind a free page, or the first one if `number` is 0; 0: none. */
 uint32_t page_next_free (const uint8_t *page, uint32_t number);
 
@@ -68,6 +72,8 @@ bool page_is_plausible (const uint8_t *page, uint32_t number);
 
 /*  The page size in a file's meta page, unchecked; 0 for another file, such as a log. */
 uint32_t page_size_of (int file);
+/*  Returns true if that meta page is of a B-tree with checksums, and with pages of this size. */
+bool page_file_has_layout (int file, size_t size);
 /*  Fills PAGE_BYTES_MIN with a meta page for a file of `pages`. It has no position in the log, so
  *  recovery skips the changes to it. */
 void page_make_meta (uint8_t *page, uint32_t size, uint32_t pages, const uint8_t *file_id);
