@@ -155,6 +155,12 @@ static int s_verify (verify_t *self, const char *folder, char *sentence)
         return -1;
     int result = s_read (store, self, sentence);
     store_destroy (&store);
+    if (result == 0 && options.rewrote_spare) {
+        snprintf (sentence, LIMIT_SENTENCE_BYTES,
+                  "all records are intact, but the spare copy of the dictionary in members.db is "
+                  "missing or wrong; a node corrects that at its start");
+        return -1;
+    }
     if (result == 0)
         snprintf (sentence, LIMIT_SENTENCE_BYTES,
                   "node %s of cluster %s, with %" PRIu64 " key%s, %" PRIu64

@@ -14,9 +14,9 @@ typedef struct {
 #define VERIFY_NEWER (-2)
 
 /*  Recovers the store in an overlay (overlay.h) and reads each record. Returns 0 if all are valid,
- *  and `compare` finds their summary right; VERIFY_NEWER if `is_readable` refuses the folder; else
- *  -1. `checks` may be NULL. `sentence` (LIMIT_SENTENCE_BYTES) gets a description of the content,
- *  or the error. */
+ *  as is each copy of a dictionary, and `compare` finds their summary right; VERIFY_NEWER if
+ *  `is_readable` refuses the folder; else -1. `checks` may be NULL. `sentence`
+ *  (LIMIT_SENTENCE_BYTES) gets a description of the content, or the error. */
 int verify_folder (const char *folder, const verify_checks_t *checks, char *sentence);
 
 #endif

@@ -2,6 +2,8 @@
 #ifndef CARTWHEEL_TEST_SESSION_H
 #define CARTWHEEL_TEST_SESSION_H
 
+#include <string.h>
+
 #include "messages/pack.h"
 #include "store/record.h"
 
@@ -12,6 +14,19 @@ static inline void session_dot (buffer_t *object, uint64_t actor, uint64_t count
     pack_array (object, 2);
     pack_uint (object, UINT64_C (0x9e3779b97f4a7c15) * (actor + 1));
     pack_uint (object, counter);
+}
+
+/*  Fills `data` with a text that compresses to about a third. */
+static inline bytes_t session_text (uint8_t *data, size_t size, uint64_t seed)
+{
+    static const char words[8][9] = {"article;", "price=12", "color=re", "visited;",
+                                     "user=ann", "stock=40", "lang=en;", "theme=da"};
+    for (size_t at = 0; at < size; at += 8) {
+        seed = seed * UINT64_C (6364136223846793005) + 1;
+        memcpy (data + at, words[seed >> 61], size - at < 8 ? size - at : 8);
+        data[at] = (uint8_t) ('a' + (seed >> 57 & 15));
+    }
+    return bytes_view (data, size);
 }
 
 /*  Up to its value. Version 0 is the first, and three actors take turns. */

@@ -72,6 +72,7 @@ static const diagnosis_t s_causes[] = {
 static const diagnosis_t s_damages[] = {
     {0, DIAGNOSIS_MISSING, "is damaged: a file is missing", s_restore},
     {0, DIAGNOSIS_SHORT, "is damaged: the end of its log is missing", s_restore},
+    {0, DIAGNOSIS_DICTIONARY, "is damaged: its compressed records cannot be read", s_restore},
     {0, DIAGNOSIS_CHECKSUM, s_page, s_restore},
     {0, "Encrypted checksum", s_page, s_restore},
     {0, "illegal page type", s_page, s_restore},

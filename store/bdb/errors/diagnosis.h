@@ -8,6 +8,8 @@
 #define DIAGNOSIS_MISSING "is missing"
 #define DIAGNOSIS_SHORT "was on disk up to"
 #define DIAGNOSIS_CHECKSUM "checksum error"
+/* This phrase of dictionary_rows.c stands there too. */
+#define DIAGNOSIS_DICTIONARY "the dictionary"
 /* This error means that an open file was deleted, moved or replaced. */
 #define DIAGNOSIS_GONE (-1001)
 /* This error means that Berkeley DB has an unsafe setting (settings_check.h). */

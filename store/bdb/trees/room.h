@@ -43,6 +43,13 @@ static inline bytes_t room_view (const room_t *room)
     return bytes_view (room->data, room->size);
 }
 
+static inline void room_swap (room_t *a, room_t *b)
+{
+    room_t former = *a;
+    *a = *b;
+    *b = former;
+}
+
 /*  Ends the content of a room at `offset` with these bytes. */
 static inline void room_put_at (room_t *room, size_t offset, bytes_t bytes)
 {
