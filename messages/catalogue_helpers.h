@@ -33,7 +33,8 @@
     F (U64, before, 0, UINT64_MAX)           /* bytes of the databases before the compaction */ \
     F (U8, percent, 0, 100)                  /* progress of the compaction or scrub */      \
     F (U64, mended, 0, UINT64_MAX)           /* pages, by the scrub */                      \
-    F (BIN, unchanged, 0, LIMIT_KEYS_COUNT)  /* as in changes_reply */
+    F (BIN, unchanged, 0, LIMIT_KEYS_COUNT)  /* as in changes_reply */                      \
+    F (BOOL, compressed, 0, 1)               /* as in compact_reply, whose note is `message` */
 
 #define FIELDS_host_stats(F, L, R)          /* monitor -> coordinator, replica: machine measurements */ \
     F (U64, rss, 0, UINT64_MAX)       /* bytes */                                                  \

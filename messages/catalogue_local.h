@@ -105,7 +105,9 @@
     F (U64, disk_lasts, 0, UINT64_MAX)    /* s until the disk is full; 0: unknown, or far away */ \
     F (U64, writes, 0, UINT64_MAX)        /* those of `served` that store a state */ \
     F (U64, known_resends, 0, UINT64_MAX) /* replica/recent_writes.h */ \
-    F (U64, resend_window, 0, UINT64_MAX) /* s: the age of the oldest write that it remembers */
+    F (U64, resend_window, 0, UINT64_MAX) /* s: the age of the oldest write that it remembers */ \
+    F (BOOL, compressed, 0, 1)            /* The store may have compressed records. */ \
+    F (U64, compressed_file, 0, UINT64_MAX) /* bytes of data.db while it compresses; otherwise 0 */
 
 #define FIELDS_load_rows(F, L, R) /* gossip -> replica here: asks for the stored rows */ \
     F (U64, request, 0, UINT64_MAX)

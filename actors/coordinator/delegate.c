@@ -137,6 +137,10 @@ step_t delegate_take_reply (coordinator_t *self, operation_t *operation, message
         GIVE (compact_reply, &compacted, percent, reply->percent);
         GIVE (compact_reply, &compacted, before, reply->before);
         GIVE (compact_reply, &compacted, bytes, reply->bytes);
+        if (reply->message.size > 0) {
+            GIVE (compact_reply, &compacted, note, bytes_lend (reply->message));
+            GIVE (compact_reply, &compacted, compressed, reply->compressed);
+        }
         REPLY (self, operation, compact_reply, &compacted, STATUS_OK, effects);
         return STEP_DONE;
     }

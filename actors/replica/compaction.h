@@ -4,6 +4,9 @@
  *  slowed down: if half of a database's records are gone, or if some are gone and the disk is still
  *  full. In the first case it copies less than was deleted. It also waits for the end of a delivery
  *  of hints then, because it would copy hints that are about to go.
+ *
+ *  A copy also compresses or expands the records (store_compression). If the disk has no room for
+ *  an expanded one, the compaction counts as failed, so that a script does not go on to downgrade.
  */
 #ifndef CARTWHEEL_COMPACTION_H
 #define CARTWHEEL_COMPACTION_H

@@ -158,6 +158,10 @@ bool disk_space_stops_copy (const replica_t *self, const message_t *message, slo
 void disk_space_report (const replica_t *self, store_stats_reply_t *stats)
 {
     uint64_t kept = LIMIT_DISK_RESERVE_BYTES + LIMIT_DISK_COPIES_BYTES;
+    compression_t compression = store_compression (self->store);
+    stats->compressed = compression != COMPRESSION_NONE;
+    if (compression == COMPRESSION_ZSTD)
+        stats->compressed_file = store_size (self->store, STORE_DATA);
     stats->read_only = self->read_only;
     stats->disk_low = !s_fits_copies (self, self->disk_free, LIMIT_DISK_RESERVE_BYTES);
     stats->room =

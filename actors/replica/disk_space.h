@@ -28,8 +28,8 @@ bool disk_space_takes (const replica_t *self, const object_t *local, const objec
 /*  Returns true if the message copies data here for a transfer or rebuild of the slot, and the disk
  *  lacks room. Such copies stop LIMIT_DISK_COPIES_BYTES before clients' writes do. */
 bool disk_space_stops_copy (const replica_t *self, const message_t *message, slot_id_t id);
-/*  Fills in `read_only`, `room` and `disk_low`. The last two ignore dirty pages, so that a move is
- *  not given up while it only waits for a checkpoint. */
+/*  Fills in the fields about compression, `read_only`, `room` and `disk_low`. The last two ignore
+ *  dirty pages, so that a move is not given up while it only waits for a checkpoint. */
 void disk_space_report (const replica_t *self, store_stats_reply_t *stats);
 /*  Writes the text to the log, and publishes it as a `store` event. */
 void disk_space_announce (const replica_t *self, level_t level, const char *name, const char *text,

@@ -5,6 +5,7 @@ libstore_a_SOURCES += \
 	%D%/bdb_library.c %D%/bdb_library.h \
 	%D%/cache.c %D%/cache.h \
 	%D%/cache_meter.c %D%/cache_meter.h \
+	%D%/compression_mark.c %D%/compression_mark.h \
 	%D%/environment.c %D%/environment.h \
 	%D%/settings_check.c %D%/settings_check.h
 

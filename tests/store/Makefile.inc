@@ -16,6 +16,7 @@ unit_tests += %D%/unit
 	%D%/test_cache_meter.c \
 	%D%/test_checkpoint.c \
 	%D%/test_checksum.c \
+	%D%/test_compression_mark.c \
 	%D%/test_compressor.c \
 	%D%/test_dictionary_rows.c \
 	%D%/test_direct_log.c \

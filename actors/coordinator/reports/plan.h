@@ -24,6 +24,7 @@ typedef struct {
     uint64_t room;  /* Copies of slots may take this many bytes. 0: not known yet, unless `low`. */
     bool low;       /* The disk has no room for copies. */
     uint64_t keys;
+    uint64_t compressed_file_bytes; /* of data.db, if the node compresses; otherwise 0 */
 } plan_disk_t;
 
 /*  Fills all fields of the reply but its head; codec_clear (&plan_reply_schema, planned) frees

@@ -178,7 +178,8 @@ void report_plan (coordinator_t *self, operation_t *operation, const request_t *
     plan_disk_t disk = {.bytes = self->store_stats.bytes,
                         .room = self->store_stats.room,
                         .low = self->store_stats.disk_low,
-                        .keys = self->store_stats.keys};
+                        .keys = self->store_stats.keys,
+                        .compressed_file_bytes = self->store_stats.compressed_file};
     status_t status =
         plan_make (self->ring, request, &self->settings, disk, &planned, why, sizeof why);
     if (status != STATUS_OK) {
@@ -431,6 +432,25 @@ void report_take_overlap (coordinator_t *self, const event_t *event)
     self->second_cluster_until_us = event->now_us + OVERLAP_US;
 }
 
+/*  Fills in what the replica has said about its records and its disk. */
+static void s_store (const store_stats_reply_t *stats, status_reply_t *status)
+{
+    GIVE (status_reply, status, keys, stats->keys);
+    GIVE (status_reply, status, bytes, stats->bytes);
+    if (stats->room > 0 || stats->disk_low)
+        GIVE (status_reply, status, room, stats->room);
+    if (stats->counting)
+        GIVE (status_reply, status, counted, stats->counted);
+    GIVE (status_reply, status, near_limit, stats->near_limit);
+    GIVE (status_reply, status, scrubbed, stats->scrubbed);
+    if (stats->compressed)
+        GIVE (status_reply, status, compressed, true);
+    if (stats->compressed_file > 0) {
+        GIVE (status_reply, status, compression, bytes_text ("zstd"));
+        GIVE (status_reply, status, file_bytes, stats->compressed_file);
+    }
+}
+
 static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_us,
                       effects_t *effects)
 {
@@ -447,14 +467,7 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
     transfers.items = memory_new (transfers.count, sizeof *transfers.items);
     s_transfers (self, transfers.items);
     GIVE (status_reply, &status, transfers, transfers);
-    GIVE (status_reply, &status, keys, self->store_stats.keys);
-    GIVE (status_reply, &status, bytes, self->store_stats.bytes);
-    if (self->store_stats.room > 0 || self->store_stats.disk_low)
-        GIVE (status_reply, &status, room, self->store_stats.room);
-    if (self->store_stats.counting)
-        GIVE (status_reply, &status, counted, self->store_stats.counted);
-    GIVE (status_reply, &status, near_limit, self->store_stats.near_limit);
-    GIVE (status_reply, &status, scrubbed, self->store_stats.scrubbed);
+    s_store (&self->store_stats, &status);
     GIVE (status_reply, &status, asides, self->host.asides);
     GIVE (status_reply, &status, cpu_ms, self->host.cpu_us / 1000);
     GIVE (status_reply, &status, cpu_percent, self->host.cpu_percent);

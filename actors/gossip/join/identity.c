@@ -6,6 +6,10 @@
 #include "core/capabilities.h"
 #include "core/region.h"
 #include "actors/gossip/hello.h"
+#include "store/identity_row.h"
+
+static_assert (IDENTITY_ROW_MARK == CAPABILITY_RESERVED &&
+               (CAPABILITIES_KNOWN & CAPABILITY_RESERVED) == 0);
 
 /*  `what` is the setting's meaning. A node's name is by default its host's, which may change. */
 static bool s_disagree (char *why, const char *what, const char *setting, const char *stored,

@@ -399,6 +399,16 @@ static void s_check_quorum (loader_t *self)
     }
 }
 
+static void s_check_compression (loader_t *self)
+{
+    size_t row = s_row ("store", "compression");
+    char subject[SUBJECT_BYTES];
+    if (self->config->compresses && self->config->engine == ENGINE_MEMORY)
+        s_error (
+            self, s_place (self, row), s_subject (row, subject),
+            "store/engine = memory cannot compress; remove this setting, or use the engine bdb");
+}
+
 /*  The endpoint of a row; false when there is none, or none that could be read. */
 static bool s_endpoint (const loader_t *self, size_t row, endpoint_t *endpoint)
 {
@@ -571,6 +581,7 @@ config_t *config_read (const config_source_t *source, buffer_t *mistakes)
     if (read)
         s_check_missing (self);
     s_check_quorum (self);
+    s_check_compression (self);
     self->config->secret_named &= !source->secure;
     self->config->curve_given = s_is_given (self, s_row ("security", "curve"));
     self->config->secured = s_is_secured (self->config, source);

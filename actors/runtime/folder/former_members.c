@@ -17,7 +17,7 @@
 static bool s_row (void *argument, bytes_t key, bytes_t value)
 {
     load_rows_reply_t *former = argument;
-    if (bytes_equal (key, bytes_text ("charter"))) {
+    if (bytes_equal (key, bytes_text (IDENTITY_ROW_KEY))) {
         identity_t identity;
         if (identity_row_decode (value, &identity, NULL) != 0)
             return true;

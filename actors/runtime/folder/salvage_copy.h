@@ -24,6 +24,10 @@ typedef struct {
     uint64_t damaged;   /* out: the number of damaged records and hints */
 } salvage_copy_t;
 
+/*  Estimates the size of the new store, whose records are compressed or expanded as `config` says.
+ *  `used_bytes` is that of the old one's pages (salvage_report_t). */
+uint64_t salvage_copy_bytes (const salvage_copy_t *self, uint64_t used_bytes);
+
 /*  Makes the new store in `folder`, which is empty, and closes it. Gives up if SIGTERM or SIGINT is
  *  pending. Returns 0, or -1 with the cause in `why` (LIMIT_SENTENCE_BYTES). */
 int salvage_copy (salvage_copy_t *self, const char *folder, char *why);

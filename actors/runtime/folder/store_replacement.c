@@ -171,7 +171,8 @@ static int s_check_plan (salvage_work_t *self, bool accept_loss, char *why)
                 ? ""
                 : "; if the cluster has other nodes, name one in cluster/seeds first");
     uint64_t free_bytes = folder_free_bytes (folder);
-    uint64_t needed = (self->copy.records ? self->report.bytes : 0) + LIMIT_DISK_RESERVE_BYTES;
+    uint64_t needed =
+        salvage_copy_bytes (&self->copy, self->report.bytes) + LIMIT_DISK_RESERVE_BYTES;
     if (free_bytes < needed)
         return s_refuse (why,
                          "the folder `%.200s` is damaged: %.400s; a salvage needs %" PRIu64

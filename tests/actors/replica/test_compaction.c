@@ -1,4 +1,4 @@
-/*  test_compaction.c - when a compaction begins by itself. */
+/*  test_compaction.c - when a compaction begins. */
 #include <criterion/criterion.h>
 
 #include "actors/replica/compaction.h"
@@ -8,16 +8,19 @@
 #define STEP_BYTES (FILE_BYTES / 200)
 #define LOOK_US 2000000u
 
+static compression_t s_compression = COMPRESSION_NONE;
+
+/*  Compressed records take 40 % of their size. */
 static uint64_t s_size (store_t *store, store_database_t database)
 {
-    (void) store, (void) database;
-    return FILE_BYTES;
+    bool compressed = database == STORE_DATA && store->compression != COMPRESSION_NONE;
+    return compressed ? FILE_BYTES / 5 * 2 : FILE_BYTES;
 }
 
 /*  Deletes slowly from a full database. Returns what is left when its compaction is wanted. */
 static uint64_t s_left_bytes (store_database_t database, uint64_t last_bytes, bool disk_full)
 {
-    store_t store = {.vtable = &(store_vtable_t){.size = s_size}};
+    store_t store = {.vtable = &(store_vtable_t){.size = s_size}, .compression = s_compression};
     replica_t *self = memory_new (1, sizeof *self);
     self->store = &store;
     self->read_only = disk_full;
@@ -38,6 +41,41 @@ static uint64_t s_left_bytes (store_database_t database, uint64_t last_bytes, bo
 Test (compaction, of_the_data_begins_when_half_is_gone)
 {
     cr_assert_eq (s_left_bytes (STORE_DATA, 0, false) / (FILE_BYTES / 10), 4);
+}
+
+/*  The file must also have 16 MB more than twice what the copy will take. */
+Test (compaction, of_compressed_data_counts_the_bytes_of_the_copy)
+{
+    s_compression = COMPRESSION_ZSTD;
+    cr_assert_eq (s_left_bytes (STORE_DATA, 0, false) / (FILE_BYTES / 100), 29);
+    s_compression = COMPRESSION_LEFT;
+    cr_assert_eq (s_left_bytes (STORE_DATA, 0, false) / (FILE_BYTES / 100), 12);
+}
+
+Test (compaction, of_compressed_data_on_a_full_disk_begins_after_few_deletes)
+{
+    for (s_compression = COMPRESSION_LEFT; s_compression <= COMPRESSION_ZSTD; s_compression++)
+        cr_assert_gt (s_left_bytes (STORE_DATA, 0, true), FILE_BYTES / 100 * 95);
+}
+
+/*  An earlier request must not make the running compaction count as the operator's. */
+Test (compaction, by_an_operator_has_the_data_although_that_of_the_hints_runs)
+{
+    store_t store = {.vtable = &(store_vtable_t){.size = s_size}};
+    replica_t *self = memory_new (1, sizeof *self);
+    self->store = &store;
+    self->records.counted = self->hints.counted = self->compaction.asked = true;
+    self->compaction.requested = true;
+    self->records.bytes = FILE_BYTES;
+    self->now_us = LOOK_US;
+    compaction_consider (self);
+    cr_assert (self->compaction.wanted[STORE_HINTS] && !self->compaction.wanted[STORE_DATA]);
+    effects_t effects;
+    effects_init (&effects);
+    compaction_delegated (self, &(message_t){.type = MESSAGE_delegated}, &effects);
+    cr_assert (self->compaction.wanted[STORE_DATA]);
+    effects_clear (&effects);
+    free (self);
 }
 
 Test (compaction, of_the_hints_waits_until_their_delivery_stops)

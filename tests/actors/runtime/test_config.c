@@ -270,6 +270,7 @@ Test (config, defaults_are_those_of_the_contract)
     cr_assert_eq (settings->repair_bytes, 32u << 20);
     cr_assert (config->engine == ENGINE_BDB && config->level == LEVEL_NOTICE);
     cr_assert (config->cache_bytes == STORE_CACHE_AUTO && config->page_bytes == 4096);
+    cr_assert_not (config->compresses);
     cr_assert (!settings->join_manual && !config->curve && !config->trusted);
     config_destroy (&config);
     config_destroy (&config);
@@ -414,6 +415,7 @@ static const char *const s_taken[] = {"security/curve=yes",
                                       "conflict/policy=last-write-wins",
                                       "cluster/n=01",
                                       "store/page=64KB",
+                                      "store/compression=zstd",
                                       "limits/value=1024",
                                       "node/weight=0.01",
                                       "node/weight=100",
@@ -434,6 +436,7 @@ static const char *const s_refused[] = {"cluster/n=",
                                         "cluster/n=1.0",
                                         "cluster/partitions=0",
                                         "store/page=4kb",
+                                        "store/compression=lz4",
                                         "store/cache=18446744073709551617MB",
                                         "store/cache=1048576.5",
                                         "store/cache=",

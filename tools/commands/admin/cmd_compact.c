@@ -50,8 +50,12 @@ static command_exit_t s_compact_one (const options_t *options, cw_client_t *clie
         return result;
     }
     char *before = print_bytes (answer.compact.before), *after = print_bytes (answer.compact.bytes);
-    fprintf (options->json ? stderr : stdout,
-             "the node's databases take %s; before, they took %s\n", after, before);
+    char *note = print_text (answer.compact.note, false);
+    FILE *out = options->json ? stderr : stdout;
+    fprintf (out, "the node's databases take %s; before, they took %s\n", after, before);
+    if (*note)
+        fprintf (out, "%s\n", note);
+    free (note);
     free (before);
     free (after);
     answer_clear (&answer);
@@ -98,10 +102,12 @@ static command_exit_t s_scrub (const options_t *options, cw_client_t *client)
 const command_t command_compact = {
     .name = "compact",
     .summary = "Free the disk space of deleted keys",
-    .help = "The node rewrites its databases while it serves requests, and continues if you "
-            "interrupt the command. Give exactly one --node.\n\n"
-            "A node also compacts automatically when half of its data is deleted. A deleted key "
-            "takes about 310 bytes until its expiry time or the time in delete/grace has passed.",
+    .help =
+        "The node rewrites its databases while it serves requests, and continues if you "
+        "interrupt the command. Give exactly one --node.\n\n"
+        "A node also compacts automatically when half of its data is deleted. A deleted key "
+        "takes about 310 bytes until its expiry time or the time in delete/grace has passed.\n\n"
+        "The command also compresses or expands all records, as store/compression says.",
     .example = "  cartwheel --node tcp://127.0.0.1:7201 compact\n",
     .single_node = true,
     .run = s_compact,

@@ -9,7 +9,7 @@
 #include "tools/common/print.h"
 #include "tools/cli/broadcast.h"
 
-/*  These estimate the size of a store's files from its records: see deployment.md (Sizing). */
+/*  These estimate the size of uncompressed files from their records: see deployment.md (Sizing). */
 #define PAGES_FACTOR 1.1
 #define KEY_BYTES 150
 
@@ -34,6 +34,14 @@ static double s_planned_slots (const plan_reply_t *plan, bytes_t name)
 static double s_file_bytes (const status_reply_t *status)
 {
     return (double) status->bytes * PAGES_FACTOR + (double) status->keys * KEY_BYTES;
+}
+
+/*  Returns the share of s_file_bytes that the member's records take. The file of a member that
+ *  compresses shows that. Its free pages count too, so the share is rather too large. */
+static double s_stored_share (const status_reply_t *status)
+{
+    double file = (double) status->file_bytes, expanded = s_file_bytes (status);
+    return file > 0 && file < expanded ? file / expanded : 1;
 }
 
 /*  Returns a member's own status, or NULL if that lacks `room`. */
@@ -84,7 +92,8 @@ static char *s_judge (const member_status_list_t *members, const plan_reply_t *p
         *unknown += status == NULL;
         if (status == NULL)
             continue;
-        double need = slots * slot_bytes - s_file_bytes (status), room = (double) status->room;
+        double need = (slots * slot_bytes - s_file_bytes (status)) * s_stored_share (status);
+        double room = (double) status->room;
         if (need <= room)
             continue;
         count++;

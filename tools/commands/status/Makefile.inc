@@ -11,6 +11,7 @@ libtools_a_SOURCES += \
 	%D%/cmd_status.c \
 	%D%/cmd_timeline.c \
 	%D%/cmd_top.c \
+	%D%/compression_note.c %D%/compression_note.h \
 	%D%/event_digest.c %D%/event_digest.h \
 	%D%/event_sentence.c %D%/event_sentence.h \
 	%D%/event_text.c %D%/event_text.h \

@@ -36,7 +36,8 @@ static void s_print (const json_t *result)
     const json_t *others = json_object_get (result, "others");
     const json_t *total = json_object_get (result, "total");
     char *keys = print_count (s_figure (result, "sampled"), "key");
-    printf ("This is an estimate from %s, which is %.3g %% of all. Sizes are of one replica.\n\n",
+    printf ("This is an estimate from %s, which is %.3g %% of all. Sizes are of one replica, "
+            "uncompressed.\n\n",
             keys, 100 * json_number_value (json_object_get (result, "share")));
     free (keys);
     table_t table;
@@ -103,8 +104,9 @@ const command_t command_prefixes = {
     .help = "Reads the keys of a few partitions, and estimates for each prefix the number of keys, "
             "their size, and how much of it never expires. A prefix ends with the first colon, or "
             "else with another separator, or before an id.\n\n"
-            "Sizes are of one replica, without deleted keys, free pages and the log. A sample "
-            "misjudges a few very large keys; `cartwheel hotkeys` shows those that are in use.",
+            "Sizes are of one replica before compression, without deleted keys, free pages and the "
+            "log. A sample misjudges a few very large keys; `cartwheel hotkeys` shows those that "
+            "are in use.",
     .example = "  cartwheel prefixes --prefix shop:\n",
     .options = s_options,
     .json = true,

@@ -8,6 +8,7 @@
 #include "client/clock.h"
 #include "tools/cli/command.h"
 #include "catch_up.h"
+#include "compression_note.h"
 #include "follower_note.h"
 #include "gateway_note.h"
 #include "machine_note.h"
@@ -160,6 +161,7 @@ static void s_print (status_reply_t *status, const findings_t *findings)
     machine_note_print (stdout, status);
     follower_note_print (stdout, replies);
     gateway_note_print (stdout, replies);
+    compression_note_print (stdout, replies);
     warnings_print (restart_note_collect (status, replies), stdout);
     warnings_print (s_warn_of_asides (replies), stdout);
     warnings_print (settings_note_collect (replies), stdout);
@@ -225,6 +227,7 @@ static void s_print_json (const findings_t *findings)
     warnings_attach (s_warn_of_asides (replies), document, "aside_warnings");
     warnings_attach (settings_note_collect (replies), document, "settings_warnings");
     gateway_note_add (document, replies);
+    compression_note_add (document, replies);
     shard_note_add (document, status, replies);
     if (findings->regions.count > 0)
         json_object_set_new (document, "regions", region_report_json (findings->regions));
@@ -351,7 +354,8 @@ const command_t command_status = {
     .help = "The first line has the state and the faults. The second says what another failure "
             "would do. Each line that begins with `backup:` says how far behind a continuous "
             "backup is, or that there is none. Each line that begins with `gateway:` has a Redis "
-            "or HTTP gateway. A line with `warning:` names a node, service or client that may not "
+            "or HTTP gateway. A line with `compression:` names the nodes that have compressed "
+            "records. A line with `warning:` names a node, service or client that may not "
             "start again, a node whose settings weaken the cluster's promises, or a node that "
             "keeps a folder which it has set aside. A table of the members "
             "and their data transfers follows. It is the view of the node "

@@ -32,8 +32,8 @@ function deeper ({prefix, database})
 function show (prefix, {sampled, share, prefixes, others, total})
 {
     say('prefixes-note', `This is an estimate from ${count(sampled, 'key')}, which is ` +
-        `${Number((100 * share).toPrecision(3))} % of all. Sizes are of one replica, at ` +
-        `${clock(now())}.`);
+        `${Number((100 * share).toPrecision(3))} % of all. Sizes are of one replica, ` +
+        `uncompressed, at ${clock(now())}.`);
     $('prefix-rows').replaceChildren(...prefixes.map(one => row(deeper(one), one, total)),
         others.keys ? row('Others', others, total) : '',
         row(make('span', {}, 'All', ...prefix ? [' with ', ...label(prefix)] : []), total, total));
