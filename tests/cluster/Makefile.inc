@@ -15,6 +15,7 @@ EXTRA_DIST += \
 	%D%/lib/data_folders.py \
 	%D%/lib/direct_caller.py \
 	%D%/lib/disk.py \
+	%D%/lib/documents.py \
 	%D%/lib/example_programs.py \
 	%D%/lib/export_files.py \
 	%D%/lib/failover_rig.py \

@@ -10,10 +10,12 @@ Where no file system can be mounted, all is skipped.
 """
 import os
 import re
+import threading
 import time
 
 import zmq
 
+import documents
 import harness
 from cluster import ClusterCase, ask, seeds_all
 from commands import DONE, REFUSED, Ran
@@ -388,6 +390,72 @@ class Three(Full):
             reply = ask(victim, seconds=10, op="get", key=b"key-%d" % number, r=1)
             self.assertEqual(reply["values"], [value_of(number, 500)])
         cluster.stop()
+
+
+class Compressed(Full):
+    """About 65 MB of values, and a disk with room for a compressed copy but not for an expanded one."""
+    NUMBERS, ITEMS, TIGHT = range(600), 1400, RESERVE + 48 * MB
+
+    def begin(self, number=1, **settings):
+        self.cluster = self.new_cluster(number, seeds=seeds_all, partitions=PARTITIONS, interval=200, n=1, r=1, w=1,
+                                        settings={"store/engine": "bdb", "request/timeout": 20000, **SMALL_CACHE, **settings})
+        self.node = self.cluster[0]
+        self.disk = self.new_disk(self.node, 8 * RESERVE)
+        self.cluster.start()
+
+    def tighten(self, **settings):
+        self.node.restart(settings=settings)  # It drops its old logs, which would make room.
+        self.disk.leave(self.TIGHT)
+
+    def test_a_compressing_copy_needs_less_room_and_an_expanding_one_more(self):
+        self.begin()
+        documents.fill(self.cluster, self.NUMBERS, items=self.ITEMS)
+        self.tighten(**documents.ZSTD)
+        self.assertNotIn("in place", documents.command(self.node, "compact"))
+        self.assertLess(file_bytes(self.node), 16 * MB)
+        documents.turn_off(self.node)
+        self.disk.leave(self.TIGHT)
+        said = documents.command(self.node, "compact", status=REFUSED)
+        self.assertIn(documents.CLOSED, said)
+        self.disk.leave((int(re.search(r"needs about (\d+) MB free", said)[1]) + 1) * MB)
+        self.assertIn(documents.OPEN, documents.command(self.node, "compact"))
+        documents.expect(self, self.cluster, self.NUMBERS, items=self.ITEMS)
+
+    def test_a_copy_of_values_that_do_not_compress_stops_early(self):
+        self.begin(**documents.ZSTD)
+        for number in self.NUMBERS:
+            self.assertEqual(put(self.node, b"%d" % number, self.rng.randbytes(110000)), "ok")
+        self.tighten()
+        said, least = [], self.disk.free()
+        compaction = threading.Thread(target=lambda: said.append(documents.command(self.node, "compact")))
+        compaction.start()
+        while compaction.is_alive():
+            least = min(least, self.disk.free())
+        self.assertIn("compacted in place, which compresses no record and keeps the dictionary", said[0])
+        self.assertAlmostEqual(int(re.search(r"needs about (\d+) MB free", said[0])[1]), 64 + 70, delta=5)
+        self.assertGreater(least, RESERVE + 16 * MB)
+
+    def test_a_salvage_that_expands_asks_for_more_room(self):
+        self.begin(**documents.ZSTD)
+        documents.fill(self.cluster, self.NUMBERS, items=self.ITEMS)
+        self.tighten()
+        self.node.stop()
+        with open(os.path.join(self.node.data, "hints.db"), "r+b") as file:
+            file.write(b"\xff" * 512)
+        refused = harness.run("--salvage", "--config", self.node.config, "--set", "store/compression=none")
+        self.assertGreater(int(re.search(r"a salvage needs (\d+) MB free", refused[1] + refused[2])[1]), 64 + 65)
+        self.assertEqual(harness.run("--salvage", "--config", self.node.config, timeout=FULL_SECONDS)[0], 0)
+        self.node.start()
+        documents.expect(self, self.cluster, self.NUMBERS, items=self.ITEMS)
+
+    def test_new_replicas_need_only_their_compressed_size(self):
+        self.begin(2, **documents.ZSTD)
+        documents.fill(self.cluster, self.NUMBERS, items=self.ITEMS)
+        self.tighten()
+        self.cluster.wait_ready()
+        wait_for(lambda: 0 < ask(self.node, op="status").get("room", 0) < 20 * MB, "the disk to be measured", FULL_SECONDS)
+        self.assertGreater(ask(self.cluster[1], op="status")["bytes"], 24 * MB)
+        self.assertNotIn("disk space is short", documents.command(self.node, "replicas", "2"))
 
 
 if __name__ == "__main__":

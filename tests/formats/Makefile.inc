@@ -12,6 +12,7 @@ EXTRA_DIST += %D%/0.3.0 \
 	%D%/0.12.0 \
 	%D%/0.13.0 \
 	%D%/0.14.0 \
+	%D%/compressed \
 	%D%/README.md \
 	%D%/states.txt
 EXTRA_PROGRAMS += %D%/frames
