@@ -12,6 +12,7 @@ libfuzz_a_SOURCES = \
 EXTRA_libfuzz_a_SOURCES = \
 	%D%/fuzz_antientropy.c \
 	%D%/fuzz_codec.c \
+	%D%/fuzz_compressor.c \
 	%D%/fuzz_config.c \
 	%D%/fuzz_coordinator.c \
 	%D%/fuzz_credentials.c \
