@@ -38,11 +38,15 @@ def wrap(node, program):
     os.chmod(node.program, 0o755)
 
 
-def tell(cluster, *command):
+def tell(nodes, *command):
     """Gives the Callgrind of each node a command."""
-    for node in cluster.nodes:
+    for node in nodes:
         subprocess.run(["vgdb", f"--vgdb-prefix={node.folder}/vgdb", f"--pid={node.process.pid}", *command],
                        capture_output=True, check=True)
+
+
+def last_profile(node):
+    return max(Path(node.folder).glob("counts.*"))
 
 
 def connect(cluster, way):
@@ -70,11 +74,14 @@ def send(client, request, count, depth):
         assert {client.receive()["status"] for _ in numbers} == {"ok"}
 
 
+def total(profile):
+    return int(re.search(r"^totals: (\d+)", profile.read_text(), re.M)[1])
+
+
 def instructions(profile):
     """Returns all instructions in a profile, and those of hot keys."""
-    text = profile.read_text()
-    whole = int(re.search(r"^totals: (\d+)", text, re.M)[1])
-    if "top_keys_note" not in text:
+    whole = total(profile)
+    if "top_keys_note" not in profile.read_text():
         return whole, 0
     table = subprocess.check_output(["callgrind_annotate", "--inclusive=yes", "--threshold=100", "--auto=no", profile],
                                     text=True).replace(",", "")
@@ -94,13 +101,13 @@ def measure(program, load, label):
         with contextlib.closing(connect(cluster, way)) as client:
             harness.wait_for(lambda: client.request({"op": "get", "key": "shop:0"}, SECONDS)["status"] == "not_found", "the node", SECONDS)
             send(client, OPS["put"], KEYS, PIPELINE)
-            tell(cluster, "instrumentation", "on")
+            tell(cluster.nodes, "instrumentation", "on")
             for op, request in OPS.items():
                 send(client, request, PIPELINE, depth)  # Callgrind translates the code meanwhile.
-                tell(cluster, "zero")
+                tell(cluster.nodes, "zero")
                 send(client, request, REQUESTS, depth)
-                tell(cluster, "dump")
-                profiles = {node.name: max(Path(node.folder).glob("counts.*")) for node in cluster.nodes}
+                tell(cluster.nodes, "dump")
+                profiles = {node.name: last_profile(node) for node in cluster.nodes}
                 figures[op] = [round(sum(column) / REQUESTS) for column in zip(*map(instructions, profiles.values()))]
                 for name, profile in profiles.items() if os.environ.get("PROFILES") else ():
                     shutil.copy(profile, Path(os.environ["PROFILES"], re.sub(r"\W+", "-", f"{label} {load} {op} {name}")))

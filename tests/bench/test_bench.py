@@ -36,6 +36,7 @@ SMALL = {"BENCH_ROUNDS": "1", "BENCH_SECONDS": "0.05", "BENCH_REQUESTS": "1000",
 OWN = {"region-locks": {"CUTS": "1"},
        "region-sale": {"GATEWAY_COUNTS": "2", "RATE": "50"},
        "follow": {"PARTS": "size restore", "SESSIONS": "100", "LIVE_KEYS": "1000"},
+       "compression": {"KINDS": "PHP"},
        "failover": {"SITUATIONS": "killed", "ADDRESSES": "three"},
        "peak": {"BENCH_BEFORE": ""},
        "flash-sale": {"GATEWAYS": "2", "FLUSHES": "3", "RATE": "50", "BENCH_BEFORE": ""},
@@ -182,6 +183,8 @@ class Bench(harness.Case):
             del commands[name]
         if not os.path.exists("/usr/bin/redis-server"):
             del commands["shop"]  # test_peers reports that
+        if not any(Path("/var/lib/apt/lists").glob("*_Packages*")):
+            del commands["compression"]  # its values come from that index
         for name, given in sorted(commands.items()):
             command = ["bench", *map("=".join, {"OF": name, **given, **FEW, **SMALL, **OWN.get(name, {})}.items())]
             with self.subTest(command):
