@@ -6,9 +6,11 @@ unit_tests += %D%/unit
 	%D%/bdb_rig.h \
 	%D%/fake_machine.h \
 	%D%/folder.h \
+	%D%/frames.h \
 	%D%/kernel.c %D%/kernel.h \
 	%D%/pauses.c %D%/pauses.h \
 	%D%/session.h \
+	%D%/states.c %D%/states.h \
 	%D%/test_backup.c \
 	%D%/test_bdb.c \
 	%D%/test_btrees.c \
@@ -23,6 +25,7 @@ unit_tests += %D%/unit
 	%D%/test_erasure.c \
 	%D%/test_eviction.c \
 	%D%/test_extents.c \
+	%D%/test_histories.c \
 	%D%/test_host_limits.c \
 	%D%/test_io_error.c \
 	%D%/test_leaf_index.c \

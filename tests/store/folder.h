@@ -3,6 +3,7 @@
 #define CARTWHEEL_TEST_FOLDER_H
 
 #include <criterion/criterion.h>
+#include <dirent.h>
 #include <ftw.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -58,6 +59,20 @@ static inline void folder_write (const char *folder, const char *name, const voi
     cr_assert_not_null (file, "%s", path);
     cr_assert_eq (fwrite (data, 1, size, file), size);
     cr_assert_eq (fclose (file), 0);
+}
+
+/*  Copies the files of a folder into another one. */
+static inline void folder_copy (const char *from, const char *to)
+{
+    DIR *entries = opendir (from);
+    for (struct dirent *entry; (entry = readdir (entries)) != NULL;)
+        if (entry->d_name[0] != '.') {
+            size_t size;
+            uint8_t *data = folder_read (from, entry->d_name, &size);
+            folder_write (to, entry->d_name, data, size);
+            free (data);
+        }
+    closedir (entries);
 }
 
 #endif

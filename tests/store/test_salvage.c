@@ -2,16 +2,18 @@
  *
  *  A salvage never gives a key a value that it has not had. It reports each loss, by a damaged
  *  record or in its report. One damaged page costs the keys on that page alone. SALVAGE_SEEDS sets
- *  the number of histories for each kind, and SALVAGE_SEED the first.
+ *  the number of histories for each kind, and SALVAGE_SEED the first. A third as many follow with
+ *  compression.
  */
 #include "bdb_rig.h"
 
-#include <dirent.h>
 #include <inttypes.h>
 
 #include "core/hash.h"
 #include "core/ring.h"
 #include "core/rng.h"
+#include "frames.h"
+#include "session.h"
 #include "store/bdb/log/control_file.h"
 #include "store/bdb/io/overlay.h"
 #include "store/bdb/pages/page.h"
@@ -22,6 +24,7 @@
 #define STEPS 2500u
 #define VALUE_BYTES_MAX 9000u
 #define ENTRY_BYTES_MIN 40u /* in a leaf: a short key, and the number of an overflow page */
+#define DICTIONARY_VALUES 2500u
 #define FRESH_BYTES 300u
 #define CACHE_BYTES (1u << 20)
 
@@ -107,21 +110,23 @@ static void s_change (rig_t *rig, store_t *store, model_key_t *keys)
     buffer_clear (&record);
 }
 
-static void s_copy_folder (const char *from, const char *to)
+/*  Writes texts until the store has a dictionary, and deletes them. */
+static void s_train (store_t *store)
 {
-    DIR *entries = opendir (from);
-    for (struct dirent *entry; (entry = readdir (entries)) != NULL;)
-        if (entry->d_name[0] != '.') {
-            size_t size;
-            uint8_t *data = folder_read (from, entry->d_name, &size);
-            folder_write (to, entry->d_name, data, size);
-            free (data);
-        }
-    closedir (entries);
+    uint8_t text[300];
+    buffer_t record;
+    buffer_init (&record, SIZE_MAX);
+    for (unsigned i = 0; i < DICTIONARY_VALUES; i++) {
+        session_record (session_text (text, sizeof text, i), 0, &record);
+        cr_assert_eq (store_put (store, STORE_DATA, bytes_text ("text"), buffer_view (&record)),
+                      STORE_OK);
+    }
+    cr_assert_eq (store_delete (store, STORE_DATA, bytes_text ("text")), STORE_OK);
+    buffer_clear (&record);
 }
 
 /*  Makes a folder by a random history. A kill is a copy of the open store, with an open batch. */
-static void s_make (rig_t *rig, uint64_t seed, bool killed)
+static void s_make (rig_t *rig, uint64_t seed, bool killed, bool compresses)
 {
     static const uint32_t page_sizes[] = {4096, 4096, 512, 16384};
     static const uint32_t partitions[] = {1, 32, 32, LIMIT_PARTITIONS_COUNT};
@@ -132,12 +137,16 @@ static void s_make (rig_t *rig, uint64_t seed, bool killed)
     rig->partitions = partitions[rng_below (&rig->rng, 4)];
     folder_make (live);
     folder_make (rig->folder);
-    store_options_t options = {
-        .folder = live, .cache_bytes = CACHE_BYTES, .page_bytes = rig->page_bytes};
+    store_options_t options = {.folder = live,
+                               .cache_bytes = CACHE_BYTES,
+                               .page_bytes = rig->page_bytes,
+                               .compresses = compresses};
     store_t *store = bdb_open (&options, bdb_rig_why);
     cr_assert_not_null (store, "%s", bdb_rig_why);
     cr_assert_eq (store_put (store, STORE_MEMBERS, bytes_text ("charter"), bytes_text ("row")),
                   STORE_OK);
+    if (compresses)
+        s_train (store);
     uint64_t checkpoint = STEPS / 2 + rng_below (&rig->rng, STEPS / 2 - 100);
     uint64_t compaction = rng_below (&rig->rng, 3 * STEPS); /* in one history of three */
     store_compaction_t job = {.database = STORE_DATA};
@@ -159,8 +168,10 @@ static void s_make (rig_t *rig, uint64_t seed, bool killed)
     cr_assert_eq (store_flush (store), STORE_OK);
     if (!killed)
         store_destroy (&store);
-    s_copy_folder (live, rig->folder);
+    folder_copy (live, rig->folder);
     store_destroy (&store);
+    frames_t frames = frames_find (live); /* A compaction finds too few values for a dictionary. */
+    cr_assert (!compresses || (compaction < STEPS ? frames.count : frames.with_dictionary) > 0);
     folder_remove (live);
 }
 
@@ -256,8 +267,9 @@ static void s_each (void (*test) (rig_t *rig), unsigned usual)
     const char *count = getenv ("SALVAGE_SEEDS"), *first = getenv ("SALVAGE_SEED");
     uint64_t seed = first ? strtoull (first, NULL, 10) : 1;
     rig_t *rig = calloc (1, sizeof *rig);
-    for (uint64_t end = seed + (count ? strtoull (count, NULL, 10) : usual); seed < end; seed++) {
-        s_make (rig, seed, seed % 2);
+    uint64_t plain = count ? strtoull (count, NULL, 10) : usual;
+    for (uint64_t i = 0; i < plain + (plain + 2) / 3; i++, seed++) {
+        s_make (rig, seed, seed % 2, i >= plain);
         test (rig);
     }
     free (rig);
