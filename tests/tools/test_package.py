@@ -138,6 +138,7 @@ class Package(harness.Case):
         linked = {name for name in os.listdir(self.root + "/usr/bin") if name != "cartwheel-cluster" and
                   "[libdb-" in self.run_all("readelf", "--dynamic", self.root + "/usr/bin/" + name)}
         self.assertEqual(linked, {"cartwheeld"}, "docs/install.md and the copyright file say so")
+        self.assertIn("[libzstd.so.1]", self.run_all("readelf", "--dynamic", self.root + "/usr/bin/cartwheeld"), "so Depends has its version")
         self.run_all("bash", "-c", ". '%s/usr/share/bash-completion/completions/cartwheel' && complete -p cartwheel" % self.root)
         sources = r"(^|[^a-z/.-])(config|docs|tests|tools)/[a-z].*"
         named = subprocess.run(["grep", "-rnIE", sources, self.root + "/usr/share/doc/cartwheel"], stdout=subprocess.PIPE, text=True)
