@@ -50,7 +50,8 @@ static void s_put_sessions (rig_t *rig, unsigned first, unsigned count, const ch
         uint8_t key[4];
         size_t size = 0;
         while (size < sizes[i % 8])
-            size += (size_t) sprintf (text + size, "%s%08zx;", field, i * 2654435761u + size);
+            size += (size_t) snprintf (text + size, sizeof text - size, "%s%08zx;", field,
+                                       i * 2654435761u + size);
         session_record (bytes_view (text, size), 0, &record);
         s_ok (rig, store_put (rig->store, STORE_DATA, s_key (key, i), buffer_view (&record)));
         if (i % 10 == 0)
