@@ -4,6 +4,7 @@
 #include "bdb_rig.h"
 #include "kernel.h"
 
+#include <fcntl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 
@@ -287,4 +288,39 @@ Test (recovery_progress, is_reported_with_any_cache)
         folder_remove (folder);
         cr_assert_gt (percent, 50, "a cache of %u bytes", (unsigned) sizes[i]);
     }
+}
+
+/*  A file has holes if a later page was written first. The undo reads those pages, evicts them, and
+ *  needs them again. */
+Test (recovery_check, a_lost_batch_of_more_new_pages_than_the_cache_holds_is_no_damage)
+{
+    char folder[FOLDER_PATH_BYTES], killed[FOLDER_PATH_BYTES];
+    static const uint8_t value[300];
+    folder_make (folder);
+    folder_make (killed);
+    bdb_rig_cache_bytes = 64u << 20;
+    store_t *store = bdb_rig_open (folder);
+    bdb_rig_fill (store);
+    for (uint32_t i = 0; i < 10000; i++) {
+        uint32_t key = i * 2654435761u & ~0x80u; /* The engine owns some keys that begin with ff. */
+        cr_assert_eq (store_put (store, STORE_DATA, bytes_view (&key, sizeof key),
+                                 bytes_view (value, sizeof value)),
+                      STORE_OK);
+    }
+    cr_assert_eq (store_flush (store), STORE_OK);
+    folder_copy (folder, killed);
+    int file = folder_open (killed, "data.db", O_WRONLY);
+    cr_assert_eq (ftruncate (file, (off_t) store_size (store, STORE_DATA)), 0);
+    close (file);
+    store_destroy (&store);
+    bdb_rig_cache_bytes = 1u << 20;
+    store = bdb_rig_open (killed);
+    cr_assert (bdb_rig_readable (store, "after the recovery"), "%s", store_error (store));
+    store_set_blocking (store, true);
+    for (store_scrub_t job = {0}; !job.ended;)
+        cr_assert (store_scrub (store, &job) == STORE_OK && job.mended == 0, "%s",
+                   store_error (store));
+    store_destroy (&store);
+    folder_remove (folder);
+    folder_remove (killed);
 }

@@ -76,6 +76,12 @@ bool page_is_blank (const uint8_t *page)
     return page_lsn (page) == 0 && header.number == 0 && header.type == PAGE_FREE;
 }
 
+bool page_is_placeholder (const uint8_t *page)
+{
+    constexpr uint8_t TYPE_HASH = 13; /* The library uses it in a B-tree too. */
+    return page_lsn (page) == 0 && page_header (page).type == TYPE_HASH;
+}
+
 bool page_item (const uint8_t *page, size_t size, size_t index, page_item_t *item)
 {
     size_t at = LEAF_HEADER_BYTES + index * LEAF_ITEM_INDEX_BYTES;

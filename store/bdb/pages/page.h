@@ -48,6 +48,9 @@ uint64_t page_lsn (const uint8_t *page);
 bool page_is_sound (const uint8_t *page, size_t size, uint32_t number);
 /*  Whether it has no header. Such a page was never written, or was overwritten with zeros. */
 bool page_is_blank (const uint8_t *page);
+/*  Returns true for the empty page that Berkeley DB makes of a blank one when it reads that. A
+ *  recovery may write such a page, and read it again. */
+bool page_is_placeholder (const uint8_t *page);
 
 /*  Decodes an item of a leaf, which may be damaged. False if the item is not within the page. */
 bool page_item (const uint8_t *page, size_t size, size_t index, page_item_t *item);
