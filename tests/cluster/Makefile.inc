@@ -12,6 +12,7 @@ EXTRA_DIST += \
 	%D%/lib/cluster.py \
 	%D%/lib/command_case.py \
 	%D%/lib/commands.py \
+	%D%/lib/compressed.py \
 	%D%/lib/data_folders.py \
 	%D%/lib/direct_caller.py \
 	%D%/lib/disk.py \

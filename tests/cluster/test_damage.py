@@ -4,7 +4,7 @@
 """test_damage.py - what is stored is damaged: bytes flipped in pages and in the log, pages torn, emptied and misplaced,
 files cut short and files gone. A node by itself salvages its store, or ends with a last line that says what to do; it never
 answers wrongly or "not found". One of three salvages its store in the same process, and gets the rest from the others.
-test_salvage.py has damage on several nodes at once.
+The class Compressed has compression. test_salvage.py has damage on several nodes at once.
 
 Environment: ROUNDS: how many kinds of damage the three nodes go through (4; all there are at most); SEED.
 """
@@ -14,8 +14,10 @@ import os
 import random
 import time
 
+import compressed
 import harness
 from cluster import ClusterCase, ask, seeds_all
+from commands import REFUSED, Ran
 from export_files import archive
 from harness import FINE, NoReply, Node, wait_for
 
@@ -23,6 +25,7 @@ ROUNDS = int(os.environ.get("ROUNDS", 4))
 PAGE = 4096
 KEYS = 1500
 PAGE_KEYS = 110  # in a leaf at most
+DICTIONARY_MAGIC = b"\x37\xa4\x30\xec"
 PARTITIONS = 16
 END_SECONDS = 20
 WHOLE_SECONDS = 90  # until a node that begins anew has everything again
@@ -34,7 +37,7 @@ def key_of(number):
 
 
 def value_of(number):
-    return (b"value %d;" % number).ljust(1500 + number % 1000, b".")  # more together than the cache holds
+    return b"value %d;" % number + compressed.text(number, 1500 + number % 1000)  # more together than the cache holds
 
 
 # ---- damage ----
@@ -61,9 +64,9 @@ def read(path, at, size):
 
 class Damage:
     """One kind: what it does to a data folder whose node is not running. `killed`: the node was killed before, so that
-    recovery needs the log. `costs`: the keys that it may cost at most."""
+    recovery needs the log. `costs`: the keys that it may cost at most; None: all."""
 
-    def __init__(self, name, do, killed=False, costs=KEYS):
+    def __init__(self, name, do, killed=False, costs=None):
         self.name = name
         self.do = do
         self.killed = killed
@@ -184,13 +187,14 @@ class Damaged(ClusterCase):
         damage.do(node.data, self.rng)
 
 
-class Alone(Damaged):
+class SingleNode(Damaged):
     """A single node has nobody to be filled by."""
+    keys, settings = KEYS, KEPT_OPEN
 
     def read_all(self, node, what, lost=("internal",)):
         """The number of keys that are whole, or None if the node ends. The others must have one of these statuses."""
         client = self.client_of(node)
-        left, whole = set(range(KEYS)), 0
+        left, whole = set(range(self.keys)), 0
         limit = time.monotonic() + WHOLE_SECONDS
         while left and node.alive():
             self.assertLess(time.monotonic(), limit, "%s: no answer\n%s" % (what, node.story()))
@@ -239,20 +243,22 @@ class Alone(Damaged):
             node.start()
             whole = self.read_all(node, what, lost=("internal", "not_found"))
             self.assertEqual(len(archive(path + ".part")), whole, what)
-        self.assertGreaterEqual(whole, KEYS - costs, "%s, SEED=%d" % (what, self.seed))
+        self.assertGreaterEqual(whole, 0 if costs is None else self.keys - costs, "%s, SEED=%d" % (what, self.seed))
         self.assertEqual(node.client.op("put", key=b"later", value=b"x")["status"], "ok")
 
     def through(self, damage, seed=None):
-        with Node(settings=KEPT_OPEN, partitions=PARTITIONS, start=False) as node:
+        with Node(settings=self.settings, partitions=PARTITIONS, start=False) as node:
             if seed:
                 node.settings["cluster/seeds"] = "%s %s" % (node.gossip, seed)
             node.start()
-            self.fill(node.client, range(KEYS), at_once=10 if damage.killed else 50)
+            self.fill(node.client, range(self.keys), at_once=10 if damage.killed else 50)
             self.damage(node, damage)
             node.launch()
             self.wait_noticed(node, damage.name)
             self.check_outcome(node, damage.name, damage.costs)
 
+
+class Alone(SingleNode):
     def test_each(self):
         for damage in DAMAGES:
             with self.subTest(damage.name):
@@ -269,7 +275,7 @@ class Alone(Damaged):
             for at in range(0, os.path.getsize(data(node.data)) - PAGE, PAGE):
                 change(data(node.data), at + PAGE // 2, lambda byte: byte ^ 1)
             self.wait_noticed(node, "pages damaged under a node that runs")
-            self.check_outcome(node, "pages damaged under a node that runs", KEYS)
+            self.check_outcome(node, "pages damaged under a node that runs", None)
 
     def test_what_is_not_damage(self):
         """A note that cannot be believed is none, and folders that were set aside are not looked at."""
@@ -281,6 +287,45 @@ class Alone(Damaged):
             node.start()
             for number in range(100):
                 self.assertEqual(node.client.op("get", key=key_of(number))["values"], [value_of(number)])
+
+
+def flip_dictionary(name):
+    def flip(folder, _rng):
+        path = os.path.join(folder, name)
+        change(path, read(path, 0, -1).index(DICTIONARY_MAGIC) + 100, lambda byte: byte ^ 1)
+    return flip
+
+
+class Compressed(SingleNode):
+    keys, settings = 3000, {**KEPT_OPEN, **compressed.SETTINGS}
+
+    def damage(self, node, damage):
+        def checked(folder, rng):
+            self.assertTrue(compressed.frames(folder), "no record uses a dictionary")
+            damage.do(folder, rng)
+        super().damage(node, Damage(damage.name, checked, damage.killed))
+
+    def test_each(self):
+        chosen = "a byte of a page", "a byte of the log", "the data cut short", "the members gone"
+        for damage in (*(one for one in DAMAGES if one.name in chosen),
+                       Damage("the dictionary", flip_dictionary("data.db"), costs=0),
+                       Damage("its spare copy", flip_dictionary("members.db"), costs=0)):
+            with self.subTest(damage.name):
+                self.through(damage)
+
+    def test_a_scrub_finds_rot_in_a_frame(self):
+        with Node(settings=self.settings, partitions=PARTITIONS) as node:
+            self.fill(node.client, range(self.keys), at_once=50)
+            node.restart()
+            self.assertIn(b"found no damage", Ran("--node", node.client_endpoint, "scrub").out)
+            change(data(node.data), self.rng.choice(compressed.frames(node.data)) + 8, lambda byte: byte ^ 1)
+            said = Ran("--node", node.client_endpoint, "scrub")
+            if b"mended 1 damaged page" in said.out:  # The cache had it.
+                self.assertEqual(self.read_all(node.restart(), "a mended page"), self.keys)
+            else:
+                self.assertEqual(said.status, REFUSED, said)
+                self.wait_noticed(node, "a frame")
+                self.check_outcome(node, "a frame", PAGE_KEYS)
 
 
 class Three(Damaged):

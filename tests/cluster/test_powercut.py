@@ -4,7 +4,8 @@
 """test_powercut.py - the power fails under one node of three, and under all of them, at random in the middle of writes: the
 disks then hold only what was synced, and by chance some of what was not. Durability is `batch` and w is 1, so each
 acknowledged write may have been on one disk alone; all of them are there afterwards, and deletes stay done. With `periodic`
-what is older than `store/sync` is there, also when nothing was written since.
+what is older than `store/sync` is there, also when nothing was written since. With compression, the first cut follows
+the making of the dictionary.
 
 The writers are those of test_kill_all.py. Environment: ROUNDS (3) of each kind; SEED; POWERCUT_LIB: the library built from
 tests/durability/powercut.c, without which all is skipped.
@@ -14,6 +15,7 @@ import shutil
 import time
 import unittest
 
+import compressed
 import harness
 import powercut
 import test_kill_all
@@ -51,12 +53,14 @@ class Disk:
 
 @unittest.skipUnless(LIBRARY, "POWERCUT_LIB does not name the library of powercut.c")
 class PowerCut(test_kill_all.Rounds):
-    def power_rounds(self, choose):
+    def power_rounds(self, choose, compresses=False):
         """`choose (nodes, rng)`: whose power fails in a round."""
         cluster = self.new_cluster(3, seeds=seeds_all, partitions=PARTITIONS, durability="batch", w=1, r=1,
-                                   settings={"store/engine": "bdb", "request/timeout": 5000, "repair/interval": 5})
+                                   settings={"store/engine": "bdb", "request/timeout": 5000, "repair/interval": 5,
+                                             **(compressed.SETTINGS if compresses else {})})
         disks = {node: Disk(node) for node in cluster.nodes}
         cluster.start()
+        texts = compressed.train(cluster, cluster[0]) if compresses else {}
 
         def restart(rng, victims):
             for node in victims:
@@ -66,13 +70,19 @@ class PowerCut(test_kill_all.Rounds):
         self.rounds(cluster, 1500, lambda rng: choose(cluster.nodes, rng), restart)
         for node in cluster.nodes:
             self.assertNotRegex(node.errors(), "is salvaged|moves it aside", "what a power cut leaves is no damage")
+        compressed.expect_values(cluster, cluster[0], texts)
         cluster.stop()
+        for node in cluster.nodes:
+            self.assertEqual(bool(compressed.frames(node.settings["node/data"])), compresses)
 
     def test_one_node(self):
         self.power_rounds(lambda nodes, rng: [rng.choice(nodes)])
 
     def test_all_nodes(self):
         self.power_rounds(lambda nodes, rng: rng.sample(nodes, len(nodes)))
+
+    def test_all_nodes_with_compression(self):
+        self.power_rounds(lambda nodes, rng: rng.sample(nodes, len(nodes)), compresses=True)
 
 
 @unittest.skipUnless(LIBRARY, "POWERCUT_LIB does not name the library of powercut.c")

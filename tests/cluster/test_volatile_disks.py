@@ -24,6 +24,7 @@ import unittest
 
 import zmq
 
+import compressed
 import harness
 import test_kill_all
 from cluster import ClusterCase, ask, seeds_all
@@ -70,10 +71,10 @@ def write_back(node, rng):
 class VolatileDisks(test_kill_all.Rounds):
     writer = Writer
 
-    def begin(self, sector_bytes, w, cache, file_system="ext4"):
+    def begin(self, sector_bytes, w, cache, file_system="ext4", settings=()):
         stack = self.enterContext(contextlib.ExitStack())
         self.nodes = self.new_cluster(3, seeds=seeds_all, partitions=16, durability="batch", w=w, r=1,
-                                      settings={"request/timeout": 20000, "repair/interval": 5, "store/cache": cache})
+                                      settings={"request/timeout": 20000, "repair/interval": 5, "store/cache": cache, **dict(settings)})
         self.disks = {node: large_rig.Disk(stack, DISK_BYTES, True, sector_bytes, file_system=file_system) for node in self.nodes.nodes}
         stack.callback(self.nodes.kill)
         for node, disk in self.disks.items():
@@ -147,6 +148,15 @@ class VolatileDisks(test_kill_all.Rounds):
         """Each write may be on one disk alone. The small cache writes pages at any time."""
         self.begin(4096, w=1, cache="1MB")
         self.expect_no_damage(CUTS, self.cut_under_writes, self.cut_during_a_restart)
+
+    def test_compressed_records_lose_nothing(self):
+        self.begin(4096, w=1, cache="1MB", settings=compressed.SETTINGS)
+        texts = compressed.train(self.nodes, self.nodes[0])
+        self.expect_no_damage(CUTS // 5, self.cut_under_writes, self.cut_during_a_restart)
+        compressed.expect_values(self.nodes, self.nodes[0], texts)
+        self.nodes.stop()
+        for node in self.nodes.nodes:
+            self.assertTrue(compressed.frames(node.settings["node/data"]), node.name)
 
     @unittest.skipUnless(large_rig.has_file_system("xfs"), "this needs XFS and mkfs.xfs")
     def test_xfs_loses_nothing(self):

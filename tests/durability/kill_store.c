@@ -1,16 +1,17 @@
 /*  kill_store.c - writes numbered keys until it is killed, and prints the acknowledged ones.
  *
- *  kill_store write FOLDER DURABILITY FIRST
+ *  kill_store write FOLDER DURABILITY FIRST COMPRESSION
  *      writes keys FIRST, FIRST + 1, ... Prints `recovered US`, and after each commit (with
  *      batch: after its flush) `acked N`, which acknowledges the keys below N.
  *  kill_store read FOLDER NUMBER
  *      checks keys 0 .. NUMBER - 1 and their values, and that later keys have no gap.
- *      Prints `found N`.
+ *      Checks that the folder is marked if a record is compressed. Prints `found N M`, where M
+ *      frames use a dictionary.
  *
- *  Values differ in size, and a few fill many pages. Each batch also changes or deletes earlier
- *  records, so pages are split, joined, freed and reused. Flushes and checkpoints run in their own
- *  threads, as in a node. One compaction follows another, by a copy or in place. FIRST
- *  also chooses the size of the cache, and seeds the pauses of the threads.
+ *  Values differ in size, and a few fill many pages. Most are text. Each batch also changes or
+ *  deletes earlier records, so pages are split, joined, freed and reused. Flushes and checkpoints
+ *  run in their own threads, as in a node. One compaction follows another, by a copy or in place.
+ *  FIRST also chooses the size of the cache, and seeds the pauses of the threads.
  */
 #include <pthread.h>
 #include <stdio.h>
@@ -20,6 +21,7 @@
 #include "messages/limits.h"
 #include "store/record.h"
 #include "store/store.h"
+#include "tests/store/frames.h"
 #include "tests/store/pauses.h"
 #include "tests/store/session.h"
 #include "tests/store/visit.h"
@@ -39,6 +41,8 @@ typedef struct {
 #define SLIDING_KEY "in extents"
 #define SLIDING_WORDS 1500u
 #define SESSION_KEY "packed"
+#define DOCUMENT_KEY "a compressed base"
+#define DOCUMENT_BYTES 20000u
 #define BALLAST_COUNT 8u
 #define CHURNED_COUNT 50u /* the newest records stay */
 
@@ -83,17 +87,35 @@ static bytes_t s_sliding (uint8_t *data, uint64_t number)
     return bytes_view (data, 8 * SLIDING_WORDS);
 }
 
-/*  A packed record. It is renewed seven times, and then gets another value. */
-static bytes_t s_session (uint8_t *data, uint64_t number)
+/*  Replaces the value in `data` by its record. */
+static bytes_t s_record (uint8_t *data, size_t value_bytes, uint64_t renewals)
 {
     buffer_t record;
     buffer_init (&record, VALUE_BYTES_MAX);
-    bytes_t value = s_value (data, number / 8);
-    value.size %= 2000;
-    session_record (value, number % 8, &record);
+    session_record (bytes_view (data, value_bytes), renewals, &record);
     bytes_t result = bytes_view (memcpy (data, record.data, record.size), record.size);
     buffer_clear (&record);
     return result;
+}
+
+/*  A packed record. It is renewed seven times, and then gets another value. */
+static bytes_t s_session (uint8_t *data, uint64_t number)
+{
+    return s_record (data, s_value (data, number / 8).size % 2000, number % 8);
+}
+
+/*  The value of key `number`. Seven of eight are records of a text. */
+static bytes_t s_stored (uint8_t *data, uint64_t number)
+{
+    bytes_t value = s_value (data, number);
+    size_t size = 256 + value.size % (VALUE_BYTES_MAX - 1000);
+    return number % 8 == 0 ? value : s_record (data, session_text (data, size, number).size, 0);
+}
+
+/*  A large record of a text, which is mostly renewed and sometimes replaced. */
+static bytes_t s_document (uint8_t *data, uint64_t number)
+{
+    return s_record (data, session_text (data, DOCUMENT_BYTES, number / 32).size, number % 32);
 }
 
 /*  Each of VISIT_SIZES has a key, and they take turns: each number is the next step of one of
@@ -110,7 +132,8 @@ static bytes_t s_visited (uint8_t *data, uint64_t number)
                          (visit_step_t) (steps % VISIT_STEPS));
 }
 
-static store_t *s_open (const char *folder, durability_t durability, uint64_t cache_bytes)
+static store_t *s_open (const char *folder, durability_t durability, uint64_t cache_bytes,
+                        bool compresses)
 {
     char why[LIMIT_SENTENCE_BYTES];
     store_options_t options = {
@@ -119,6 +142,7 @@ static store_t *s_open (const char *folder, durability_t durability, uint64_t ca
         .cache_bytes = cache_bytes,
         .page_bytes = 4096,
         .checkpoint_bytes = 1u << 20,
+        .compresses = compresses,
     };
     store_t *store = bdb_open (&options, why);
     if (!store) {
@@ -248,13 +272,13 @@ static void s_compact (store_t *store, store_compaction_t *job, uint64_t number)
     }
 }
 
-static void s_write (const char *folder, durability_t durability, uint64_t number)
+static void s_write (const char *folder, durability_t durability, uint64_t number, bool compresses)
 {
     syncer_t syncer = {.lock = PTHREAD_MUTEX_INITIALIZER, .changed = PTHREAD_COND_INITIALIZER};
     pthread_t threads[2];
     /* Half of the runs have the small cache, with which pages are written at any time. */
     uint64_t cache_bytes = (uint64_t[]) PAUSES_CACHES[s_mix (number + 4) % 4 % 3];
-    store_t *store = syncer.store = s_open (folder, durability, cache_bytes);
+    store_t *store = syncer.store = s_open (folder, durability, cache_bytes, compresses);
     pauses_begin (number);
     if (pthread_create (&threads[0], NULL, s_sync, &syncer) ||
         pthread_create (&threads[1], NULL, s_checkpoint, &syncer))
@@ -263,9 +287,11 @@ static void s_write (const char *folder, durability_t durability, uint64_t numbe
     store_scrub_t scrub = {0};
     for (;;) {
         uint64_t end = number + 1 + s_mix (number + 2) % 20;
+        uint8_t key[16], value[VALUE_BYTES_MAX];
+        if (store_put (store, STORE_DATA, bytes_text (DOCUMENT_KEY), s_document (value, end)))
+            s_die (store, "put");
         for (; number < end; number++) {
-            uint8_t key[16], value[VALUE_BYTES_MAX];
-            if (store_put (store, STORE_DATA, s_key (key, number), s_value (value, number)))
+            if (store_put (store, STORE_DATA, s_key (key, number), s_stored (value, number)))
                 s_die (store, "put");
             s_churn (store, number);
             s_visit (store, number);
@@ -290,7 +316,7 @@ static bool s_holds (store_t *store, uint64_t number)
     int result = store_get (store, STORE_DATA, s_key (key, number), &found);
     if (result == STORE_FAILED)
         s_die (store, "get");
-    if (result == STORE_OK && !bytes_equal (found, s_value (value, number))) {
+    if (result == STORE_OK && !bytes_equal (found, s_stored (value, number))) {
         fprintf (stderr, "kill_store: key %llu has a wrong value\n", (unsigned long long) number);
         exit (1);
     }
@@ -318,7 +344,9 @@ static void s_check_churned (store_t *store, uint64_t number)
          store_get (store, STORE_HINTS, bytes_text (SLIDING_KEY), &found) != STORE_OK ||
          !bytes_equal (found, s_sliding (value, number - 1)) ||
          store_get (store, STORE_HINTS, bytes_text (SESSION_KEY), &found) != STORE_OK ||
-         !bytes_equal (found, s_session (value, number - 1)))) {
+         !bytes_equal (found, s_session (value, number - 1)) ||
+         store_get (store, STORE_DATA, bytes_text (DOCUMENT_KEY), &found) != STORE_OK ||
+         !bytes_equal (found, s_document (value, number)))) {
         fprintf (stderr, "kill_store: the rewritten record is not that of the last batch\n");
         exit (1);
     }
@@ -345,7 +373,7 @@ static void s_check_visited (store_t *store, uint64_t number)
 
 static void s_read (const char *folder, uint64_t acked)
 {
-    store_t *store = s_open (folder, DURABILITY_BATCH, 1u << 20);
+    store_t *store = s_open (folder, DURABILITY_BATCH, 1u << 20, false);
     uint64_t number = 0, all = 0;
     store_set_blocking (store, true);
     for (store_scrub_t scrub = {0}; !scrub.ended;)
@@ -362,12 +390,17 @@ static void s_read (const char *folder, uint64_t acked)
         s_die (store, "scan");
     s_check_churned (store, number);
     s_check_visited (store, number);
-    if (all != number) {
+    if (all != number + (number > 0)) { /* with DOCUMENT_KEY */
         fprintf (stderr, "kill_store: %llu keys without a gap, but %llu in all\n",
                  (unsigned long long) number, (unsigned long long) all);
         exit (1);
     }
-    printf ("found %llu\n", (unsigned long long) number);
+    frames_t frames = frames_find (folder);
+    if (frames.count > 0 && !frames_are_marked (store)) {
+        fprintf (stderr, "kill_store: %u compressed records lack the mark\n", frames.count);
+        exit (1);
+    }
+    printf ("found %llu %u\n", (unsigned long long) number, frames.with_dictionary);
     store_destroy (&store);
 }
 
@@ -382,9 +415,11 @@ int main (int count, char **words)
         s_read (words[2], strtoull (words[3], NULL, 10));
         return 0;
     }
-    for (int i = 0; count == 5 && strcmp (words[1], "write") == 0 && i < 3; i++)
+    for (int i = 0; count == 6 && strcmp (words[1], "write") == 0 && i < 3; i++)
         if (strcmp (words[3], durabilities[i]) == 0)
-            s_write (words[2], (durability_t) i, strtoull (words[4], NULL, 10));
-    fprintf (stderr, "usage: kill_store write FOLDER DURABILITY FIRST | read FOLDER NUMBER\n");
+            s_write (words[2], (durability_t) i, strtoull (words[4], NULL, 10),
+                     strcmp (words[5], "zstd") == 0);
+    fprintf (stderr,
+             "usage: kill_store write FOLDER DURABILITY FIRST none|zstd | read FOLDER NUMBER\n");
     return 2;
 }

@@ -11,6 +11,7 @@ import socket
 import subprocess
 
 import callers
+import compressed
 import real_redis
 import ways
 from commands import ABSENT, DONE as EXIT_DONE, LATE, REFUSED as EXIT_REFUSED, USAGE, environment
@@ -24,6 +25,7 @@ HANG_SECONDS = callers.ANSWER_SECONDS = 240
 REFUSALS = {"unavailable", "overloaded", "read_only", "no_node", "too_many_siblings", "refused", "changed"}
 DOUBTS = {"unknown", "timeout", "not_found", "broken"}
 
+PADDING = b" " + compressed.text(0, 1500)  # If a byte of it is wrong, the item is one that nobody has sent.
 PLAIN = ("session", "cart", "count")
 WITH_TAGS = (*PLAIN, "lock", "limit")
 WITH_CONTEXTS = (*WITH_TAGS, "list")
@@ -50,7 +52,7 @@ def answer_to(error):
 
 def items_of(kind, answer):
     """The items in the answer to a read of all that a key has."""
-    values = [value.decode(errors="replace") for value in answer.get("values", ())]
+    values = [value.removesuffix(PADDING).decode(errors="replace") for value in answer.get("values", ())]
     if kind in ("list", "limit"):  # siblings have items in common
         values = sorted({item for value in values for item in value.split()})
     fields = [name.decode(errors="replace") for name in answer.get("fields", ())]

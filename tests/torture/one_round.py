@@ -15,6 +15,7 @@ import one_order
 import plan
 from backup import Backup
 from claims import Claims, read_all
+from clients import PADDING
 from history import DONE, History, MERGE, Mark, OUTAGE, READ, RESEND, WRONG_CLOCK
 from libraries import Libraries
 from rig import Rig, Stuck
@@ -186,7 +187,7 @@ class Round:
         self.rig.start()
         if self.rig.story.sells:
             self.rig.outages.watch()
-        shop = Shop(self.history)
+        shop = Shop(self.history, PADDING if self.rig.story.compresses else b"")
         self.libraries = Libraries(self.stack, shop, self.rig, self.seed)
         self.crowd = Crowd(self.stack, self.rig, shop, self.seed, self.libraries.users if self.libraries else ())
         self.rig.resting = self.crowd.resting

@@ -17,6 +17,7 @@ import subprocess
 import tempfile
 import time
 
+import compressed
 import disk
 import harness
 import network
@@ -53,6 +54,7 @@ class Story:
     zones: int = 0  # among which the machines take turns
     shards: int = 1  # of each machine at first
     defaults: bool = False  # nodes and gateways have default settings
+    compresses: bool = False  # Every other node has compression, and sessions are long enough for it.
 
     @property
     def sells(self):
@@ -63,7 +65,7 @@ class Story:
 PRODUCTION = Story("production", ("default",) * 5, production=True, alone=True)
 STORMS = Story("production-storms", ("default",) * 5, production=True)
 # By seed. Their number is no multiple of 3, so that the first four meet discovery both on and off.
-STORIES = (Story("three", ("default",) * 3), Story("five", ("default",) * 5),
+STORIES = (Story("three", ("default",) * 3), Story("five", ("default",) * 5, compresses=True),
            Story("regions", ("eu",) * 3 + ("us",) * 3), Story("upgrade", ("default",) * 3, upgrade=True),
            *(PRODUCTION, STORMS) * 3, PRODUCTION)
 ZONES = Story("zones", ("default",) * 6, zones=3)  # It has every other turn of the first story.
@@ -172,6 +174,8 @@ class Rig:
             node.settings["node/zone"] = "zone%d" % (self.nodes.index(node) % self.story.zones)
         if self.story.shards > 1:
             node.settings["node/shards"] = self.story.shards
+        if self.story.compresses and self.nodes.index(node) % 2 == 0:
+            node.settings.update(compressed.SETTINGS)
         if self.story.production:
             del node.settings["request/timeout"]
         node.environment = {
@@ -210,6 +214,8 @@ class Rig:
             gateway.launch()
         self.wait_healthy()
         self.need(lambda: all(listens(one.address) for one in (*self.gateways, *self.group)), "gateway-never-listens")
+        if self.story.compresses:  # Each node owns only a part of the keys.
+            compressed.train(self.cluster, self.members[0], 2 * compressed.DICTIONARY_VALUES)
         for node in self.nodes:  # so that none founds a cluster after it has lost its folder
             node.settings["cluster/seeds"] = " ".join(one.gossip for one in self.nodes if one is not node)
 
@@ -233,6 +239,8 @@ class Rig:
         for node in self.nodes:  # A supervisor restarts a shard before `supervise` could see its end.
             crashes = re.findall(r"process of shard \d+ was killed: (?!Killed).*", node.errors() if node.process else "")
             self.findings += [Finding("node-crashes", "%s: the %s" % (node.name, text)) for text in crashes]
+        if self.story.compresses and not any(compressed.frames(node.data) for node in self.members):
+            self.findings.append(Finding("nothing-compressed", "no member has a record that uses a dictionary"))
 
     def wait_end(self, one, fine=(0,)):
         """After SIGTERM."""

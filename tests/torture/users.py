@@ -35,8 +35,9 @@ THINK_SECONDS = 0.1  # at most, between a decided read and its write, so that us
 class Shop:
     """What the users share."""
 
-    def __init__(self, history):
+    def __init__(self, history, padding=b""):
         self.history = history
+        self.padding = padding  # It follows the item in a session.
         self.lock = threading.Lock()
         self.numbers = itertools.count(1)  # Racers append zeros, and INCR refuses 0000.
         self.places = collections.Counter()
@@ -103,7 +104,7 @@ class User:
 
     def login(self, key):
         item = self.shop.new_item()
-        return self.do(WRITE, key, item, "set", value=item.encode(), ttl=TTL_SECONDS)
+        return self.do(WRITE, key, item, "set", value=item.encode() + self.shop.padding, ttl=TTL_SECONDS)
 
     def renew(self, key):
         self.do(RENEW, key, "", "expire", seconds=TTL_SECONDS)
