@@ -14,7 +14,6 @@
 #include "store/store.h"
 
 #define CACHE_BYTES (16u << 20)
-#define IDENTITY_KEY "charter"
 
 typedef struct {
     store_database_t database;
@@ -44,7 +43,7 @@ static const char *s_row (verify_t *self, bytes_t key, bytes_t value)
         slot_t slot;
         codec_decode (&slot_schema, value, &slot, &why);
         codec_clear (&slot_schema, &slot);
-    } else if (bytes_equal (key, bytes_text (IDENTITY_KEY))) {
+    } else if (bytes_equal (key, bytes_text (IDENTITY_ROW_KEY))) {
         identity_t identity;
         identity_row_decode (value, &identity, &why);
         self->partitions = identity.partitions;
@@ -118,7 +117,7 @@ static bool s_is_readable (store_t *store, const verify_t *self, char *sentence)
     bytes_t row;
     identity_t identity;
     if (!self->checks.is_readable ||
-        store_get (store, STORE_MEMBERS, bytes_text (IDENTITY_KEY), &row) != STORE_OK ||
+        store_get (store, STORE_MEMBERS, bytes_text (IDENTITY_ROW_KEY), &row) != STORE_OK ||
         identity_row_decode (row, &identity, NULL) != 0)
         return true;
     bool readable = self->checks.is_readable (&identity, sentence);
@@ -161,12 +160,14 @@ static int s_verify (verify_t *self, const char *folder, char *sentence)
                   "missing or wrong; a node corrects that at its start");
         return -1;
     }
+    char whose[2 * LIMIT_NAME_BYTES + sizeof "node  of cluster "] = "a folder without an identity";
+    if (*self->node)
+        snprintf (whose, sizeof whose, "node %s of cluster %s", self->node, self->cluster);
     if (result == 0)
         snprintf (sentence, LIMIT_SENTENCE_BYTES,
-                  "node %s of cluster %s, with %" PRIu64 " key%s, %" PRIu64
-                  " tombstones and %" PRIu64 " hints; no damage was found",
-                  self->node, self->cluster, self->keys, self->keys == 1 ? "" : "s",
-                  self->tombstones, self->hints);
+                  "%s, with %" PRIu64 " key%s, %" PRIu64 " tombstones and %" PRIu64
+                  " hints; no damage was found",
+                  whose, self->keys, self->keys == 1 ? "" : "s", self->tombstones, self->hints);
     return result;
 }
 
