@@ -225,7 +225,7 @@ class One(harness.Case):
 
     def expect_others(self):
         def statuses():
-            replies = [ask(self.one, op="get", key=key_of(number)) for number in (7, 8, KEYS - 1)]
+            replies = [ask(self.one, 1, op="get", key=key_of(number)) for number in (7, 8, KEYS - 1)]  # The salvage may drop one.
             return [reply and reply["status"] for reply in replies]
         wait_for(lambda: statuses() == ["internal", "ok", "ok"], "the whole keys")
         self.assertEqual(glob.glob(os.path.join(self.one.data, "salvage-*")), [])
