@@ -42,7 +42,8 @@ static inline uint8_t *folder_read (const char *folder, const char *name, size_t
     FILE *file = fopen (path, "rb");
     cr_assert_not_null (file, "%s", path);
     fseek (file, 0, SEEK_END);
-    *size = (size_t) ftell (file);
+    long end = ftell (file);
+    *size = end > 0 ? (size_t) end : 0;
     rewind (file);
     uint8_t *data = malloc (*size + 1);
     cr_assert_eq (fread (data, 1, *size, file), *size);
