@@ -25,6 +25,10 @@ static int s_update (btrees_t *trees, compression_t *compression, bool copied)
     if (error && error != DB_NOTFOUND)
         return error;
     bool marked = identity_row_has_mark (row);
+    /* A folder that has never been compressed has no dictionary, and opens without its leaves. */
+    error = marked || *compression == COMPRESSION_ZSTD ? btrees_load_dictionary (trees) : 0;
+    if (error)
+        return error;
     if (*compression != COMPRESSION_ZSTD)
         *compression = marked && !copied ? COMPRESSION_LEFT : COMPRESSION_NONE;
     if (marked == (*compression != COMPRESSION_NONE))
@@ -34,8 +38,7 @@ static int s_update (btrees_t *trees, compression_t *compression, bool copied)
 
 int compression_mark_settle (btrees_t *trees, DB *members, compression_t *compression, bool copied)
 {
-    int error = btrees_load_dictionary (trees);
-    error = error ? error : s_update (trees, compression, copied);
+    int error = s_update (trees, compression, copied);
     if (error)
         return error;
     if (btrees_changed (trees)) {

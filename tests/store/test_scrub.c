@@ -2,22 +2,12 @@
 #include "bdb_rig.h"
 
 #define PAGE 4096u
-#define LARGE_KEY "a"
 
 static char s_folder[FOLDER_PATH_BYTES], s_copy[FOLDER_PATH_BYTES];
 
-/*  The file ends with overflow pages, because an open caches the leaf of the dictionary's key. */
 static store_t *s_open (void)
 {
-    static const uint8_t large[3 * PAGE];
-    folder_make (s_folder);
-    store_t *store = bdb_rig_open (s_folder);
-    bdb_rig_fill (store);
-    cr_assert_eq (
-        store_put (store, STORE_DATA, bytes_text (LARGE_KEY), bytes_view (large, sizeof large)),
-        STORE_OK);
-    cr_assert_eq (store_commit (store), STORE_OK);
-    store_destroy (&store);
+    bdb_rig_make (s_folder);
     folder_make (s_copy);
     return bdb_rig_open (s_folder);
 }
@@ -66,7 +56,6 @@ Test (scrub, a_cached_page_stops_backups_until_it_is_mended)
 {
     store_t *store = s_open ();
     cr_assert (bdb_rig_readable (store, "before the damage"));
-    cr_assert_eq (store_get (store, STORE_DATA, bytes_text (LARGE_KEY), &(bytes_t){0}), STORE_OK);
     for (int how = 0; how < DAMAGES; how++) {
         bool done = false;
         s_damage (how);
