@@ -31,15 +31,10 @@ static int s_file_id (DB *db, uint8_t *id)
     return pages->get_fileid (pages, id);
 }
 
-static DBT s_lend (bytes_t bytes)
-{
-    return (DBT){.data = bytes.data, .size = (uint32_t) bytes.size};
-}
-
 /*  Reads a row, and cuts off an overlong one. An absent row reads as an empty one. */
 static int s_read (DB *db, DB_TXN *batch, const char *key, room_t *room)
 {
-    DBT name = s_lend (bytes_text (key)), row = room_empty (room, DICTIONARY_ROWS_MAX_BYTES + 1);
+    DBT name = room_lend (bytes_text (key)), row = room_empty (room, DICTIONARY_ROWS_MAX_BYTES + 1);
     row.flags |= DB_DBT_PARTIAL;
     row.dlen = row.ulen;
     int error = db->get (db, batch, &name, &row, 0);
@@ -50,7 +45,7 @@ static int s_read (DB *db, DB_TXN *batch, const char *key, room_t *room)
 /*  Writes a row, or deletes it if it is empty. */
 static int s_write (DB *db, DB_TXN *batch, const char *key, bytes_t row)
 {
-    DBT name = s_lend (bytes_text (key)), entry = s_lend (row);
+    DBT name = room_lend (bytes_text (key)), entry = room_lend (row);
     return row.size > 0 ? db->put (db, batch, &name, &entry, 0) : db->del (db, batch, &name, 0);
 }
 

@@ -59,4 +59,10 @@ static inline void room_put_at (room_t *room, size_t offset, bytes_t bytes)
     room->size = offset + bytes.size;
 }
 
+/*  Lends bytes that lie elsewhere to Berkeley DB, which only reads them. */
+static inline DBT room_lend (bytes_t bytes)
+{
+    return (DBT) {.data = bytes.data, .size = (uint32_t) bytes.size};
+}
+
 #endif
