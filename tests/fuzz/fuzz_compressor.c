@@ -61,7 +61,7 @@ static bool s_is_object (bytes_t object)
     return object.size > 0 && object.data[0] >> 4 == 9;
 }
 
-/*  What an entry expands to is written again, with the frame that the compressor has remembered. */
+/*  The fuzzer encodes the expanded record again, with the frame that the compressor remembers. */
 static void s_entry (compressor_t *compressor, bytes_t entry)
 {
     room_t room = {0};

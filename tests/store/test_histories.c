@@ -34,7 +34,7 @@ typedef struct {
     bytes_t records[KEYS];
     bytes_t committed[KEYS]; /* only of the keys that the open batch has changed */
     bool changed[KEYS];
-    /* What the last stop has left. */
+    /* The folder had these frames, and the mark or not, when the store last stopped. */
     frames_t frames;
     bool marked;
 } rig_t;
