@@ -52,15 +52,16 @@ page_files = \
 	%D%/page/value.js
 EXTRA_DIST += %D%/README.md %D%/page/api.d.ts %D%/page/tsconfig.json $(page_files)
 
-# The files of the page as arrays, so that the program is all there is.
+# The files of the page as arrays, so that the program is all there is. Each array has its file's
+# checksum in a comment, because ccache 4.7 does not see that an embedded file has changed.
 nodist_libtools_a_SOURCES += %D%/files.c
 CLEANFILES += %D%/files.c %D%/files.c.new
 %D%/files.c: Makefile $(page_files:%=$(srcdir)/%)
 	@$(MKDIR_P) %D%
 	$(AM_V_GEN){ echo '#include "%D%/files.h"'; n=0; list=; \
 	    for file in $(page_files); do \
-	        echo "static const unsigned char s_file_$$n[] = {"; \
-	        od -An -v -tx1 $(srcdir)/$$file | sed 's/ \(..\)/0x\1,/g'; echo '};'; \
+	        echo "static const unsigned char s_file_$$n[] = { /* $$(cksum <$(srcdir)/$$file) */"; \
+	        echo "#embed \"$(abs_srcdir)/$$file\""; echo '};'; \
 	        list="$$list{\"$${file##*/}\", s_file_$$n, sizeof s_file_$$n},"; n=$$((n + 1)); \
 	    done; \
 	    echo "const file_t files[] = {$$list}; const size_t files_count = $$n;"; } >$@.new && mv -f $@.new $@
