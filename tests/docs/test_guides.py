@@ -91,9 +91,10 @@ class Guides(Reader):
         shutil.copytree(os.path.join(SOURCE, "examples"), os.path.join(self.clone, "examples"), ignore=shutil.ignore_patterns("node", "opentelemetry"))
         os.symlink(os.path.dirname(harness.program()), os.path.join(self.clone, "build"))
 
-    def test_continuous_backup(self):
-        self.follow("docs/operate/continuous-backup.md", "kill $(jobs -p) 2>/dev/null || true; cartwheel-cluster stop ~/shop",
-                    first=[next(iter(blocks("docs/operate/operations.md")))])  # starts the practice cluster
+    def test_backups(self):
+        self.follow("docs/operate/backups.md", "kill $(jobs -p) 2>/dev/null || true; cartwheel-cluster stop ~/shop",
+                    first=[next(iter(blocks("docs/operate/operations.md")))],  # starts the practice cluster
+                    then=["docs/develop/keys.md#Watching for changes"])
         with open(os.path.join(self.folder, "backup.prom")) as served, open(os.path.join(self.clone, "config/prometheus/rules.yml")) as rules:
             self.assertIn(served.read().split()[-2], rules.read())
 
@@ -113,7 +114,8 @@ class Guides(Reader):
         self.follow("config/README.md", "kill $(jobs -p) 2>/dev/null || true")
 
     def test_operations(self):
-        self.follow("docs/operate/operations.md", then=["docs/operate/deployment.md", "docs/operate/members.md", "docs/operate/recovery.md", "docs/operate/backups.md"])
+        self.follow("docs/operate/operations.md", then=["docs/operate/deployment.md", "docs/operate/members.md", "docs/operate/recovery.md",
+                                                        "docs/operate/backups.md#One-off backups"])
 
     def test_readme(self):
         with open(os.path.join(SOURCE, "README.md"), encoding="utf-8") as file:
