@@ -23,6 +23,7 @@ from sources import SOURCE
 from terminal import Terminal
 
 SECONDS = 300
+MOVE_DRILL = "tests/docs/redis-move-drill.md"
 
 
 class Reader(unittest.TestCase):
@@ -141,12 +142,21 @@ class Guides(Reader):
         os.mkdir(folder)
         os.symlink(REDIS, os.path.join(folder, "redis-server"))
         with unittest.mock.patch.dict(os.environ, PATH=folder + ":" + os.environ["PATH"]):
-            self.follow("docs/redis/redis-move.md", "{ stop_relay; kill $(jobs -p); } 2>/dev/null || true; cartwheel-cluster stop ~/shop")
+            self.follow(MOVE_DRILL, "{ stop_relay; kill $(jobs -p); } 2>/dev/null || true; cartwheel-cluster stop ~/shop")
+
+    def test_redis_move_has_the_commands_of_the_manual(self):
+        with open(os.path.join(SOURCE, "docs/redis/redis-move.md"), encoding="utf-8") as file:
+            commands = "".join(re.findall(r"(?ms)^```console\n(.*?)^```$", file.read())).splitlines()
+        self.assertEqual(len(commands), 6)
+        drill = "".join(text for text, _ in blocks(MOVE_DRILL))
+        places = [re.search(re.escape(command) + r"( &| 2>|\n)", drill) for command in commands]
+        self.assertNotIn(None, places, commands)
+        self.assertEqual(places, sorted(places, key=re.Match.start), "the drill has another order")
 
     def test_redis_move_stops_after_a_failed_step(self):
         """A reader's shell has no `set -e`. Here the folder of the first step is taken."""
         os.mkdir(os.path.join(self.folder, "shop"))
-        script = self.moved("".join(text for text, _ in blocks("docs/redis/redis-move.md")))
+        script = self.moved("".join(text for text, _ in blocks(MOVE_DRILL)))
         done = subprocess.run(["bash", "-c", script + "jobs"], cwd=self.clone, capture_output=True, text=True, timeout=SECONDS,
                               env={**os.environ, "HOME": self.folder})
         self.assertEqual(done.stdout, "")
