@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""sizing.py - one column of the sizing table (docs/operate/deployment.md), on the machine's own disk. It needs root.
+"""sizing.py - one column of the sizing table (docs/operate/sizing.md), on the machine's own disk. It needs root.
 
 One node with default settings gets KEYS values of 1,000 bytes (10000000), under the least memory that the table names for so many.
 MEMORY sets another limit, in MB. The limit includes the pages that the kernel caches for the node. The data go to TMPDIR, which needs

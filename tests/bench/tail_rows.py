@@ -16,7 +16,7 @@ RUN_SECONDS = float(os.environ.get("RUN_SECONDS", 60))
 CHECKPOINTS = int(os.environ.get("CHECKPOINTS", 3))
 WORK_SECONDS = float(os.environ.get("WORK_SECONDS", 900))
 WARM_SECONDS = float(os.environ.get("WARM_SECONDS", 10))
-#  deployment.md wants two requests for each write, and 1,000 for the log. Half of the load is writes.
+#  sizing.md wants two requests for each write, and 1,000 for the log. Half of the load is writes.
 LARGEST_RATE = (DISK_REQUESTS - 1000) // 2 * 2
 PAGE_BYTES = 4096  # A session takes a page of its own.
 LIFETIME_SECONDS = 10  # of the sessions that expire steadily

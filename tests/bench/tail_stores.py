@@ -37,7 +37,7 @@ class Store:
         self.endpoints: list[str] = []
         self.disks = [large_rig.Disk(stack, DISK_BYTES) for _ in range(disks)]
         for disk in self.disks:
-            large_rig.run("mount", "-o", "remount,lazytime", disk.disk)  # as deployment.md advises
+            large_rig.run("mount", "-o", "remount,lazytime", disk.disk)  # as sizing.md advises
 
     def checkpoints(self) -> Optional[int]:
         """The fewest that a server has made so far. None if the store does not tell."""

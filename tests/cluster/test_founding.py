@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # tier: release
 # queue: patient
-"""test_founding.py - docs/operate/deployment.md, How a cluster begins: how nodes become one cluster, whatever the order of their starts,
+"""test_founding.py - docs/operate/production.md, How a cluster begins: how nodes become one cluster, whatever the order of their starts,
 who is refused and what both sides say then, and what happens when two clusters of one name meet.
 """
 import os

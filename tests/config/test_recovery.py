@@ -58,7 +58,7 @@ class Recovery(installed.ShopOperator):
         self.assertEqual(self.count_keys(), KEYS)
 
     def test_the_page(self):
-        self.do(re.sub(r"(?m)^ops# .*prometheus.*\n", "", installed.read("production.md")))
+        self.do(re.sub(r"(?m)^ops# .*prometheus.*\n", "", installed.production()))
         self.on("db1", "cartwheel replicas 1")
         self.on("db1", """printf '{"key": "order%%s", "value": "paid"}\\n' $(seq %d) | %s import - --json-lines""" % (KEYS, CARTWHEEL))
         self.moment = self.catch_up()

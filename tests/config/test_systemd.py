@@ -173,7 +173,7 @@ class Systemd(installed.Operator):
 
     def test_the_guide(self):
         """production.md, behind firewalls that open only the ports which it names. One machine is both app and ops."""
-        page = installed.read("production.md")
+        page = installed.production()
         ports = ", ".join(re.findall(r"^\| (\d+) \|", page, re.M))
         for one in MACHINES.values():
             self.addCleanup(one.host.unfilter, one.host.filter('iifname "eth0" tcp flags == syn tcp dport != { %s }' % ports))

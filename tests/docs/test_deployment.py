@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # tier: release
 # queue: patient
-"""test_deployment.py - "On several machines" of docs/operate/deployment.md, on three machines with networks of their own.
+"""test_deployment.py - "Using configuration files" of docs/operate/production.md, on three machines with networks of their own.
 
 The machines boot the Debian package under real systemd. They have no SSH server, so `scp` is a stand-in that leaves the files in an
 outbox, and the test carries them to the other machine. Every other command runs as the page has it.
@@ -36,7 +36,7 @@ class Deployment(installed.ShopOperator):
 
     def setUp(self):
         self.addCleanup(self.clear)
-        self.blocks = installed.sections(installed.read("deployment.md"))["On several machines"]
+        self.blocks = installed.sections(installed.read("production.md"))["Using configuration files"]
 
     def clear(self):
         for name in NAMES:
@@ -52,7 +52,8 @@ class Deployment(installed.ShopOperator):
                 shutil.move(file, MACHINES[name].root.joinpath(*rest))
 
     def test_with_systemd(self):
-        for block in self.blocks[:4]:
+        add_user = installed.sections(installed.production())["The application"][0]
+        for block in *self.blocks[:2], add_user:
             self.steps(block)
         self.on("db2", "CARTWHEEL_TOKEN=%s cartwheel put cart milk" % self.tokens[0])
         self.assertEqual(self.on("db3", "cartwheel get cart"), "milk")
@@ -92,13 +93,13 @@ class Deployment(installed.ShopOperator):
 
     def test_without_systemd(self):
         self.steps(self.blocks[0])
-        self.without_systemd(self.blocks[4], NAMES, NAMES)
+        self.without_systemd(self.blocks[2], NAMES, NAMES)
 
     def test_addresses_in_place_of_names(self):
         addresses = [MACHINES[name].host.address for name in NAMES]
         self.on("db1", "cartwheel-cluster init ~/shop " + " ".join(addresses))
         self.assertIn("cluster.secret does not exist", self.on("db1", "cp ~/shop/node1.cfg /etc/cartwheel; ! cartwheeld --config /etc/cartwheel/node1.cfg"))
-        self.without_systemd(self.blocks[4].replace("shop db", "shop node"), ("node1", "node2", "node3"), addresses)
+        self.without_systemd(self.blocks[2].replace("shop db", "shop node"), ("node1", "node2", "node3"), addresses)
 
 
 if __name__ == "__main__":

@@ -115,7 +115,7 @@ class Guides(Reader):
         self.follow("config/README.md", "kill $(jobs -p) 2>/dev/null || true")
 
     def test_operations(self):
-        self.follow("docs/operate/operations.md", then=["docs/operate/deployment.md", "docs/operate/members.md", "docs/operate/recovery.md",
+        self.follow("docs/operate/operations.md", then=["docs/operate/sizing.md", "docs/operate/members.md", "docs/operate/recovery.md",
                                                         "docs/operate/backups.md#One-off backups"])
 
     def test_readme(self):

@@ -120,7 +120,7 @@ class Causes(harness.Case):
         self.compare(run, programs, self.rows() | {"no right": ([self.secure], self.token, "forbidden", "no access to this key")})
 
     def test_a_socket_that_connects_to_itself(self):
-        """In a network of its own, the first source port is that of the absent node. Python's socket is libzmq's (deployment.md)."""
+        """In a network of its own, the first source port is that of the absent node. Python's socket is libzmq's (production.md)."""
         alone = ["unshare", "--map-root-user", "--net", "sh", "-c",
                  'ip link set lo up && echo 40000 40001 >/proc/sys/net/ipv4/ip_local_port_range && exec "$@"', "sh"]
         if subprocess.run([*alone, "true"], capture_output=True).returncode != 0:

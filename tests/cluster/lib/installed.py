@@ -41,6 +41,11 @@ def read(name):
     return Path(SOURCE, "docs/operate", name).read_text().replace("10.0.0.", "10.77.0.")
 
 
+def production():
+    """Returns the numbered steps of production.md, without the variants that follow them."""
+    return read("production.md").split("\n## Settings that are fixed\n")[0]
+
+
 def sections(page):
     """Returns the page's blocks of commands, by the title of their section."""
     return {text.split("\n")[0]: re.findall(r"(?ms)^```console\n.*?^```$", text) for text in page.split("\n## ")[1:]}

@@ -9,7 +9,7 @@
 #include "tools/common/print.h"
 #include "tools/cli/broadcast.h"
 
-/*  These estimate the size of uncompressed files from their records: see deployment.md (Sizing). */
+/*  These estimate the size of uncompressed files from their records: see sizing.md. */
 #define PAGES_FACTOR 1.1
 #define KEY_BYTES 150
 

@@ -80,7 +80,7 @@ static void s_print_advice (FILE *out, const node_row_t *row)
     char *node = print_text (row->name, false);
     fprintf (out,
              "note: the threads of %s are busy, and its machine has idle cores; node/shards = %u "
-             "would use them (see deployment.md)\n",
+             "would use them (see sizing.md)\n",
              node, row->advised);
     free (node);
 }

@@ -21,7 +21,7 @@ Test (shard_note, a_node_gets_the_highest_advice_of_its_shards)
     s_expect ("{'b': {'node': 'b', 'machines': {'advised_shards': 3}},"
               "'b#2': {'node': 'b#2', 'machines': {'advised_shards': 4}}}",
               "note: the threads of b are busy, and its machine has idle cores; node/shards = 4 "
-              "would use them (see deployment.md)\n");
+              "would use them (see sizing.md)\n");
 }
 
 Test (shard_note, nodes_without_advice_get_no_line)
