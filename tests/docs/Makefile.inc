@@ -1,6 +1,6 @@
-##  Makefile.inc - the site of `make docs`, and a drill of the manual
+##  Makefile.inc - the site of `make docs`, and the drills of the manual
 
-EXTRA_DIST += %D%/check_site.js %D%/check_site.py %D%/redis-move-drill.md
+EXTRA_DIST += %D%/check_site.js %D%/check_site.py %D%/quorums-drill.md %D%/redis-move-drill.md
 
 # Checks each link of the site, and searches it in a browser. Its pictures go to web-pictures/.
 suite.site = $(MKDIR_P) web-pictures && CHROMIUM="$$(command -v chromium)" \

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_recipes.py - testing.md, quorums.md and bulk-load.md in docs/develop/, as they stand there."""
+"""test_recipes.py - testing.md and the bulk load of import-export.md in docs/develop/, as they stand there, and the drill of quorums."""
 import importlib.util
 import os
 import re
@@ -25,7 +25,7 @@ class Recipes(test_guides.Reader):
         self.follow(page, first=[next(blocks("docs/operate/operations.md"))])
 
     def test_quorums(self):
-        self.on_practice_cluster("docs/develop/quorums.md")
+        self.on_practice_cluster("tests/docs/quorums-drill.md")
 
     def test_bulk_load(self):
         self.on_practice_cluster("docs/develop/bulk-load.md")
