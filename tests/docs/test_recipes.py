@@ -28,7 +28,7 @@ class Recipes(test_guides.Reader):
         self.on_practice_cluster("tests/docs/quorums-drill.md")
 
     def test_bulk_load(self):
-        self.on_practice_cluster("docs/develop/bulk-load.md")
+        self.on_practice_cluster("docs/develop/import-export.md#Bulk loading")
 
 
 @unittest.skipUnless(importlib.util.find_spec("pytest"), "needs python3-pytest")

@@ -3,6 +3,7 @@
 
 Each server has a temporary folder, and listens only on a Unix socket or on loopback. PostgreSQL and MariaDB are Debian's, and
 the others are in other-stores/ of the build folder. test_recipes.py has Redis, and the files of DynamoDB.
+The recipes are known to work with PostgreSQL 15, MariaDB 10.11, MySQL 9.6, MongoDB 8.3, etcd 3.4, Consul 1.7 and Redis 7.0.
 """
 import base64
 import glob

@@ -1,4 +1,4 @@
-/*  test_csv_reader.c - the dialects of CSV that docs/develop/import-export.md lists. */
+/*  test_csv_reader.c - the dialects of CSV that an import reads (docs/develop/import-export.md). */
 #include "tests/tools/cases.h"
 #include "tools/backup/text/csv_reader.h"
 
