@@ -3,6 +3,9 @@
 EXTRA_DIST += \
 	%D%/README.md \
 	%D%/failover.py \
+	%D%/gateways/Cart.java \
+	%D%/gateways/cart_http.go \
+	%D%/gateways/cart_redis.go \
 	%D%/node/package-lock.json \
 	%D%/node/package.json \
 	%D%/node/req.js \

@@ -1,4 +1,4 @@
-##  Makefile.inc - the recipes of docs/redis/redis-libraries.md, in real frameworks, and those of docs/develop/go-java.md
+##  Makefile.inc - the recipes of docs/redis/redis-libraries.md, in real frameworks, and the programs of examples/gateways/
 
 EXTRA_DIST += \
 	%D%/bullmq.mjs.in \

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""check_languages.py - runs the programs of docs/develop/go-java.md as the page has them, with only another address,
+"""check_languages.py - runs the programs of examples/gateways/, with only another address,
 and clients of the native protocol in PHP and Perl."""
 import os
 import re
@@ -18,10 +18,10 @@ DEBIAN_GO = {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode"}
 class Languages(ClusterCase):
     shape = None
 
-    def follow(self, title: str, *command: str) -> None:
+    def follow(self, protocol: str, *command: str) -> None:
         cluster = self.new_cluster(3, partitions=4)
         cluster.start()
-        program = re.findall(r"## %s\n.*?```\w+\n(.*?)```" % title, (HERE / "../../docs/develop/go-java.md").read_text(), re.S)[0]
+        program = (HERE / "../../examples/gateways" / command[-1]).read_text()
         redis = RedisGateway(self, cluster.nodes[:1])
         http = self.enterContext(Gateway(cluster[0].client_endpoint, arguments=["--timeout", "20000"]))
         Path(cluster[0].folder, command[-1]).write_text(
@@ -31,14 +31,14 @@ class Languages(ClusterCase):
             return re.findall(r"\w+", subprocess.check_output([*command, item], cwd=cluster[0].folder, text=True, timeout=300,
                                                               env={**os.environ, **DEBIAN_GO}))
         self.assertEqual(add("milk"), ["milk"])
-        if "HTTP" in title:
+        if protocol == "HTTP":
             self.assertEqual(ask(cluster[1], op="put", key=b"cart", value=b"milk\ntea", w=3)["status"], "ok")  # a sibling
         else:
             add("tea")
         cluster[0].kill()
         self.assertCountEqual(add("eggs"), ["eggs", "milk", "tea"])
         self.assertCountEqual(add("milk"), ["eggs", "milk", "tea"])
-        if "HTTP" in title:
+        if protocol == "HTTP":
             self.assertEqual(ask(cluster[1], op="get", key=b"cart")["values"], [b"eggs\nmilk\ntea"])
 
     def speak_natively(self, interpreter: str, program: str) -> None:
@@ -53,13 +53,13 @@ class Languages(ClusterCase):
         self.speak_natively("perl", "native.pl.in")
 
     def test_go_over_http(self) -> None:
-        self.follow("Go over HTTP", "go", "run", "cart.go")
+        self.follow("HTTP", "go", "run", "cart_http.go")
 
     def test_go_over_redis(self) -> None:
-        self.follow("Go over the Redis protocol", "go", "run", "cart.go")
+        self.follow("Redis", "go", "run", "cart_redis.go")
 
     def test_java(self) -> None:
-        self.follow("Java over HTTP", "java", "Cart.java")
+        self.follow("HTTP", "java", "Cart.java")
 
 
 if __name__ == "__main__":
