@@ -372,7 +372,7 @@ cw_status_t cw_get_with (cw_client_t *self, const void *key, size_t key_size,
 bool cw_has_fields (const cw_result_t *result);
 
 /*  Whether a result rests on owners that are catching up, and so may lack acknowledged writes
- *  (docs/develop/consistency.md, Owners that catch up). */
+ *  (docs/reference/edge-cases.md, Owners that catch up). */
 bool cw_is_catching_up (const cw_result_t *result);
 
 /*  The times of a value, in ms since 1970. */
