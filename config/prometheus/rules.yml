@@ -40,7 +40,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "Two clusters of one name claim the same address, so clients may write to either. `cartwheel status` names the nodes. Before you change anything, find your case in members.md#two-clusters-of-one-name"
+          summary: "Two clusters of one name claim the same address, so clients may write to either. `cartwheel status` names the nodes. Before you change anything, find your case in recovery.md#two-clusters-of-one-name"
 
       - alert: CartwheelLocksUnavailable
         expr: cartwheel_partitions_undecidable > 0
@@ -249,7 +249,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} has set a folder aside, which may have writes that the cluster lacks; see recovery.md#a-folder-was-set-aside"
+          summary: "{{ $labels.node }} has set a folder aside, which may have writes that the cluster lacks; see recovery.md#quarantined-data"
 
       - alert: CartwheelErrors
         # Here and below, the range is shorter than `for`, so that one burst cannot fire the alert.

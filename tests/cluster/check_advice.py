@@ -347,7 +347,7 @@ class Log(Operator):
         self.assertEqual(ask(cluster[0], SECONDS, op="get", key=b"other", r=2)["values"], [b"v"])
 
     def test_a_restored_cluster_meets_an_old_machine(self):
-        """The second case of members.md: a count stays right, and a deleted key stays deleted."""
+        """The second case of "Two clusters of one name": a count stays right, and a deleted key stays deleted."""
         cluster = self.begin(2, r=1, w=1)
         restored, old = cluster.nodes
         export = os.path.join(restored.folder, "export")
@@ -361,7 +361,7 @@ class Log(Operator):
         old.launch()
         ids = [wait_for(lambda: (ask(node, op="status") or {}).get("cluster_id"), "an id", SECONDS) for node in cluster.nodes]
         for node in cluster.nodes:
-            self.sees(node, "members.md#two-clusters-of-one-name")
+            self.sees(node, "recovery.md#two-clusters-of-one-name")
             said = " ".join(self.said(node).split())
             for one, cluster_id in zip(cluster.nodes, ids):
                 self.assertIn("%s (%s) is in cluster %s" % (one.name, one.gossip, cluster_id), said)

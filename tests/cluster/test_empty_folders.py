@@ -94,7 +94,7 @@ class EmptyFolders(ClusterCase):
     def follow_the_warning(self, cluster: Cluster, keeper: Node) -> None:
         warning = "warning: %s has set aside 1 folder" % keeper.name
         for node in cluster[0], keeper:
-            said = self.says(node, "healthy: ", warning, "recovery.md#a-folder-was-set-aside")
+            said = self.says(node, "healthy: ", warning, "recovery.md#quarantined-data")
             self.assertEqual(said.count("warning: "), 1, said)
         with Web(cluster[0]) as web:
             def counts() -> dict[str, float]:

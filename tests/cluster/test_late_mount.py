@@ -17,7 +17,7 @@ from harness import Node
 
 NO_MOUNTS = disk.enter()
 END_SECONDS = 60
-SECTION = "A folder was mounted over or moved"
+SECTION = "A directory was mounted over or moved"
 
 
 def files(folder) -> dict:

@@ -84,11 +84,11 @@ class Recovery(installed.ShopOperator):
         self.do(salvage)
         self.fill_gaps()
 
-        [export] = self.steps("Exporting a folder that was set aside")
+        [export] = self.steps("Exporting quarantined data")
         done = MACHINES["db2"].run(re.search("db2# (.*)", export)[1])
         self.assertEqual(done.returncode, 3, done.stdout)  # The folder is damaged.
         self.assertIn("warning: db2 has set aside 1 folder", self.on("db1", "cartwheel status"))
-        self.do(*self.steps("A folder was set aside"))
+        self.do(*self.steps("Quarantined data"))
         self.assertEqual(self.count_keys(), KEYS)
 
 

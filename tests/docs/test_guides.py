@@ -23,6 +23,23 @@ from sources import SOURCE
 from terminal import Terminal
 
 SECONDS = 300
+CURVE_FILES = """export PATH=$PWD/build:$PATH
+mkdir ~/shop && cp config/three/*.cfg ~/shop
+cd ~/shop
+"""
+CURVE_START = r"""for node in node1 node2 node3; do
+    printf '\nsecurity\n    curve = yes\n    certificate = %s.cert\n' $node >>$node.cfg
+done
+export CLUSTER_CERTIFICATE=~/shop/chief.cert
+cartwheel-cluster start ~/shop
+"""
+CURVE_RELOAD = """cartwheel keygen reports && cp reports.cert clients/
+for node in node1 node2 node3; do
+    read pid since <run/$node.pid
+    kill -HUP $pid
+done
+until cartwheel --server-key node1.cert --certificate reports.cert get cart; do sleep 1; done
+"""
 MOVE_DRILL = "tests/docs/redis-move-drill.md"
 
 
@@ -65,7 +82,10 @@ class Reader(unittest.TestCase):
 
     def follow(self, page, end="cartwheel-cluster stop ~/shop", seconds=SECONDS, first=(), then=()):
         """Runs the steps `first`, the page, and `then` the next pages; `end` ends the nodes. Returns all output."""
-        steps = [*first, *(step for one in (page, *then) for step in blocks(one))]
+        return self.follow_steps([*first, *(step for one in (page, *then) for step in blocks(one))], end, seconds)
+
+    def follow_steps(self, steps, end="cartwheel-cluster stop ~/shop", seconds=SECONDS):
+        """Each step is a pair as `pages.blocks` yields it."""
         self.assertGreater(sum(len(text.splitlines()) for text, _ in steps), 5)
         marks = "".join("echo '==== %d'\n%s" % pair for pair in enumerate(self.moved(text) for text, _ in steps))
         script = "set -eu\ntrap '%s' EXIT\n" % end + marks
@@ -166,7 +186,9 @@ class Guides(Reader):
         self.follow("docs/operate/regions.md")
 
     def test_security(self):
-        self.follow("docs/operate/security.md")
+        """The page's prose says how to start the nodes and how to add a certificate. These commands do as it says."""
+        keygen, client = blocks("docs/operate/security.md")
+        self.follow_steps([(CURVE_FILES, []), keygen, (CURVE_START, []), client, (CURVE_RELOAD, ["milk"])])
 
 
 if __name__ == "__main__":

@@ -74,7 +74,7 @@ const command_t command_join = {
             "them, one at a time. If both have a key, both values are kept; with last-write-wins, "
             "only the newest is. Never merge two clusters if one was filled from a backup or an "
             "export of the other: counts would double, and deleted keys would return. A merge "
-            "cannot be undone, so first find your case in members.md.",
+            "cannot be undone, so first find your case in recovery.md.",
     .example = "  cartwheel --node tcp://127.0.0.1:7401 join tcp://127.0.0.1:7103\n",
     .options = s_options,
     .max_arguments = 1,

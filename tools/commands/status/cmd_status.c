@@ -127,7 +127,7 @@ static warnings_t s_warn_of_asides (const replies_t *replies)
         warnings_add (&warnings,
                       print_format ("%.*s has set aside %s (aside-* in its data folder), which may "
                                     "have writes that the cluster lacks; see "
-                                    "recovery.md#a-folder-was-set-aside",
+                                    "recovery.md#quarantined-data",
                                     PRINT_RUN (status->node), folders));
         free (folders);
     }

@@ -82,7 +82,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: cartwheel, instance: web}
             exp_annotations:
-              summary: "Two clusters of one name claim the same address, so clients may write to either. `cartwheel status` names the nodes. Before you change anything, find your case in members.md#two-clusters-of-one-name"
+              summary: "Two clusters of one name claim the same address, so clients may write to either. `cartwheel status` names the nodes. Before you change anything, find your case in recovery.md#two-clusters-of-one-name"
       - {eval_time: 8m, alertname: CartwheelSecondCluster, exp_alerts: []}
 
   # The deciding region is cut off from node1. In the view of node2, one of its nodes has failed.
@@ -365,7 +365,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, node: node1}
             exp_annotations:
-              summary: "node1 has set a folder aside, which may have writes that the cluster lacks; see recovery.md#a-folder-was-set-aside"
+              summary: "node1 has set a folder aside, which may have writes that the cluster lacks; see recovery.md#quarantined-data"
       - eval_time: 25m
         alertname: CartwheelFolderSetAside
 
