@@ -1,6 +1,6 @@
 /*  retry.h - what follows a failed try.
  *
- *  The try is classified once, and one table says the rest. docs/reference/failover.md shows that
+ *  The try is classified once, and one table says the rest. client/README.md shows that
  *  table, and all clients follow its copy in tests/client/cases.json.
  *
  *  A *pass* asks each *given* node once: each node that the caller has named. A job ends when it

@@ -1,6 +1,6 @@
 /*  health.js - a circuit breaker for one node. It reads no clock, and times are in ms.
  *
- *  Nothing else marks a node as bad. failover.md shows the states, and tests/client/cases.json has examples.
+ *  Nothing else marks a node as bad. client/README.md shows the states, and tests/client/cases.json has examples.
  */
 // @ts-check
 import { Latency } from "./outlier.js";

@@ -1,4 +1,4 @@
-/*  retry.js - the table of what follows a failed try. failover.md explains it, and tests/client/cases.json has it too. */
+/*  retry.js - the table of what follows a failed try. client/README.md explains it, and tests/client/cases.json has it too. */
 // @ts-check
 import { reasonOf } from "./reasons.js";
 

@@ -2,7 +2,7 @@
  *
  *  Addresses get reused, and a restored copy has the same secret. So only the cluster's id counts.
  *  The rule is a pure function of a *cluster check*: what the given addresses and the learned
- *  members answer at one time. docs/reference/failover.md has it in words. The clients for Python
+ *  members answer at one time. client/README.md has it in words. The clients for Python
  *  and Node.js have the same module, and all three follow one table in tests/client/cases.json.
  */
 #ifndef CARTWHEEL_CLIENT_AFFINITY_H

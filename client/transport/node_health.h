@@ -1,7 +1,7 @@
 /*  node_health.h - what a client believes of one node: a circuit breaker with a few named states.
  *
  *  Each choice of a node asks for the state, and only this module changes it. It reads no clock.
- *  docs/reference/failover.md shows the states, and all clients follow one table of cases in
+ *  client/README.md shows the states, and all clients follow one table of cases in
  *  tests/client/cases.json. The terms are those of Envoy's outlier detection.
  */
 #ifndef CARTWHEEL_CLIENT_NODE_HEALTH_H

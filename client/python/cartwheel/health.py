@@ -1,6 +1,6 @@
 """health.py - a circuit breaker for one node. Nothing else marks a node as bad. It reads no clock.
 
-The rule is that of libcartwheel; failover.md shows it, and tests/client/cases.json has examples.
+The rule is that of libcartwheel; client/README.md shows it, and tests/client/cases.json has examples.
 """
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""retry.py - what follows a failed try. The table is that of libcartwheel, and failover.md shows it."""
+"""retry.py - what follows a failed try. The table is that of libcartwheel, and client/README.md shows it."""
 from __future__ import annotations
 
 from typing import Literal, NamedTuple
