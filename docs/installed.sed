@@ -1,6 +1,6 @@
 #   installed.sed - a guide as it is installed: with the examples where they are then, without the chapter on building, and with no
 #   link to what stays in the sources.
-/^## Build it$/,/^## Start a cluster from config files$/{/^## Start a cluster from config files$/!d;}
+/^## Build it$/,/^## Start a node$/{/^## Start a node$/!d;}
 /^<!-- Do not edit/,+1d
 # A link's text may go on in the next line.
 :join

@@ -36,7 +36,7 @@ class FirstHour(test_guides.Reader):
 
     def test_getting_started(self):
         self.follow(os.path.join(self.clone, "docs/getting-started.md"),
-                    "kill $(jobs -p) 2>/dev/null || true; [ ! -d ~/trial ] || cartwheel-cluster stop ~/trial/cluster", seconds=SECONDS)
+                    "kill $(jobs -p) 2>/dev/null || true", seconds=SECONDS)
 
 
 if __name__ == "__main__":
