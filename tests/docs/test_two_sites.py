@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # tier: release
-"""test_two_sites.py - docs/operate/two-sites.md from top to bottom, on two hosts with a shell each.
+"""test_two_sites.py - "Two sites" of docs/operate/regions.md, on two hosts with a shell each.
 
 A line of a block `console` runs on the hosts that its prompt names. The lines behind it must be in its output, with `...` for
 whatever stands there. Only the addresses differ, and the secret is pasted as a reader would.
@@ -22,7 +22,7 @@ import harness
 from pages import pattern
 from sources import SOURCE
 
-PAGE = Path(SOURCE, "docs/operate/two-sites.md").read_text(encoding="utf-8")
+PAGE = Path(SOURCE, "docs/operate/regions.md").read_text(encoding="utf-8").split("\n## Two sites\n")[1].split("\n## ")[0]
 SECONDS = 120
 VISITORS = 40
 
@@ -126,7 +126,7 @@ class TwoSites(unittest.TestCase):
         self.west.run("cartwheeld --join 10.0.0.1 --set node/name=west & node=$!")
         self.east.run("until cartwheel status | grep '^healthy.*2 of 2'; do sleep 0.2; done")
         self.east.run("cartwheel replicas 2 && cartwheel put cart milk")
-        self.assertIn("two-sites.md", self.east.run("cartwheel status"))
+        self.assertIn("regions.md", self.east.run("cartwheel status"))
 
         self.east.run(quoted("cartwheel replicas 1"))
         self.west.run("cartwheel leave && { kill $node; wait $node; rm -r ~/cartwheel; }")
@@ -134,7 +134,7 @@ class TwoSites(unittest.TestCase):
         self.west.run("until cartwheel status | grep 'no replicas'; do sleep 0.2; done")
         self.west.run(quoted("cartwheel replicas default"))
         status = self.west.run("cartwheel status")
-        self.assertNotIn("two-sites.md", status)
+        self.assertNotIn("regions.md", status)
         self.assertIn("reads and writes in this region.", status)
         self.east.run("kill -KILL $! && wait $! || true")
         self.assertIn("milk\n", self.west.run("cartwheel put list tea && cartwheel get cart"))
