@@ -18,6 +18,8 @@ EXTRA_DIST += \
 	%D%/containers/kubernetes-open.yaml \
 	%D%/containers/kubernetes.yaml \
 	%D%/containers/render \
+	%D%/containers/ship-backup.yaml \
+	%D%/containers/thin-backup \
 	%D%/five/README.md \
 	%D%/five/node1.cfg \
 	%D%/five/node2.cfg \

@@ -419,7 +419,7 @@ def shipped_backup():
                 assert shipped < set(vault.iterdir())
                 run(section("Restore from the copy"), moment=moment)
                 load.connect()
-            run(section("Thin the copy"))
+            run(section("Prune the copy"))
             run(restorable)
         finally:
             store.terminate()
