@@ -6,6 +6,8 @@
 #ifndef CARTWHEEL_ROLE_H
 #define CARTWHEEL_ROLE_H
 
+#include <assert.h>
+
 #include "effects.h"
 #include "event.h"
 #include "rng.h"
@@ -36,6 +38,18 @@ typedef struct {
      * system calls too. */
     uint64_t (*cpu_wait_us) (void);
 } setup_t;
+
+/*  Each actor keeps the time and the effects of the present step in its struct, as `now_us` and
+ *  `effects`. Its `step` sets both, and sets `effects` to NULL before it returns. All other code
+ *  reaches the list through this macro, which does not compile for a `const` actor. So a function
+ *  that takes a `const` actor sends and logs nothing. */
+#define EFFECTS(actor) role_effects (&(actor)->effects)
+
+static inline effects_t *role_effects (effects_t **effects_p)
+{
+    assert (*effects_p != NULL);
+    return *effects_p;
+}
 
 typedef struct {
     role_id_t id;

@@ -1,7 +1,7 @@
 ##  Makefile.inc - the files of this actor
 
 libcore_a_SOURCES += \
-	%D%/antientropy.c \
+	%D%/antientropy.c %D%/antientropy_state.h \
 	%D%/cleanup.c %D%/cleanup.h \
 	%D%/comparison.c %D%/comparison.h \
 	%D%/key_repair.c %D%/key_repair.h \

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "antientropy_state.h"
 
 /*  The scan is periodic, so the one timer that it needs anyway also repeats a lost request. */
 #define LOOK_US 2000000u      /* between two scans of all partitions, ... */
@@ -57,7 +58,7 @@ static void s_note_left (cleanup_t *self, const ring_t *ring, uint64_t now_us)
 /*  Updates `left_us` for the scanned partitions, which begin at `self->next`. The reply lists those
  *  that still have records, in ascending order. */
 static void s_note_scan (cleanup_t *self, const list_orphans_reply_t *reply,
-                         const repair_env_t *env)
+                         const antientropy_t *actor)
 {
     const number_list_t *found = &reply->partitions;
     size_t at = 0;
@@ -66,8 +67,8 @@ static void s_note_scan (cleanup_t *self, const list_orphans_reply_t *reply,
         uint64_t *left_us = &self->left_us[p];
         if (at < found->count && found->items[at].number == p) {
             at++;
-            *left_us = *left_us != 0 ? *left_us : env->now_us;
-        } else if (!s_is_ours (env->ring, p) && *left_us + SNAPSHOT_US <= env->now_us)
+            *left_us = *left_us != 0 ? *left_us : actor->now_us;
+        } else if (!s_is_ours (actor->ring, p) && *left_us + SNAPSHOT_US <= actor->now_us)
             *left_us = 0;
     }
 }
@@ -111,20 +112,20 @@ bool cleanup_needs_floor (const cleanup_t *self)
     return false;
 }
 
-static rate_limit_t *s_discard_limit (cleanup_t *self, const repair_env_t *env)
+static rate_limit_t *s_discard_limit (cleanup_t *self, antientropy_t *actor)
 {
-    return self->yields ? &self->yield_limit : &env->in_flight->rate_limit;
+    return self->yields ? &self->yield_limit : &actor->in_flight.rate_limit;
 }
 
-static void s_charge (cleanup_t *self, const discard_reply_t *reply, const repair_env_t *env)
+static void s_charge (cleanup_t *self, const discard_reply_t *reply, antientropy_t *actor)
 {
     size_t bytes = (size_t) reply->deleted * RATE_LIMIT_DELETE_BYTES;
     if (self->yields)
         bytes += (size_t) reply->bytes;
-    rate_limit_spend (s_discard_limit (self, env), bytes, env->now_us);
-    if (self->last_discard_us == 0 || env->now_us - self->last_discard_us > SERIES_GAP_US)
-        self->first_discard_us = env->now_us;
-    self->last_discard_us = env->now_us;
+    rate_limit_spend (s_discard_limit (self, actor), bytes, actor->now_us);
+    if (self->last_discard_us == 0 || actor->now_us - self->last_discard_us > SERIES_GAP_US)
+        self->first_discard_us = actor->now_us;
+    self->last_discard_us = actor->now_us;
 }
 
 /* ---- the work ---- */
@@ -171,74 +172,74 @@ static bool s_find_owner (const ring_t *ring, uint32_t partition, uint8_t first,
     return false;
 }
 
-static void s_ask (cleanup_t *self, repair_env_t *env)
+static void s_ask (cleanup_t *self, antientropy_t *actor)
 {
     message_t *message = message_new (MESSAGE_list_orphans);
-    self->scan_request = message->list_orphans.request = in_flight_request (env->in_flight);
+    self->scan_request = message->list_orphans.request = in_flight_request (&actor->in_flight);
     message->list_orphans.partition = self->next;
-    self->due_us = env->now_us + ANSWER_US;
-    effects_send_here (env->effects, ROLE_REPLICA, &message);
+    self->due_us = actor->now_us + ANSWER_US;
+    effects_send_here (EFFECTS (actor), ROLE_REPLICA, &message);
 }
 
 /*  Has the next records deleted, now or when the rate limit allows it. */
-static void s_discard (cleanup_t *self, cleanup_task_t *task, repair_env_t *env)
+static void s_discard (cleanup_t *self, cleanup_task_t *task, antientropy_t *actor)
 {
-    const rate_limit_t *limit = s_discard_limit (self, env);
-    if (!rate_limit_is_free (limit, env->now_us)) {
-        task->due_us = rate_limit_wake_us (limit, env->now_us);
+    const rate_limit_t *limit = s_discard_limit (self, actor);
+    if (!rate_limit_is_free (limit, actor->now_us)) {
+        task->due_us = rate_limit_wake_us (limit, actor->now_us);
         return;
     }
     message_t *message = message_new (MESSAGE_discard);
-    task->request = message->discard.request = in_flight_request (env->in_flight);
+    task->request = message->discard.request = in_flight_request (&actor->in_flight);
     message->discard.partition = task->partition;
     message->discard.limit = (uint32_t) rate_limit_batch (limit, LIMIT_DISCARD_RECORDS);
-    task->due_us = env->now_us + ANSWER_US;
-    effects_send_here (env->effects, ROLE_REPLICA, &message);
+    task->due_us = actor->now_us + ANSWER_US;
+    effects_send_here (EFFECTS (actor), ROLE_REPLICA, &message);
 }
 
 /*  Whether the partition's records stay for an owner that was passed over. No new owner replaces a
  *  vacated slot, so a write would otherwise lose one of its copies. */
-static bool s_waits (cleanup_t *self, const cleanup_task_t *task, const repair_env_t *env)
+static bool s_waits (cleanup_t *self, const cleanup_task_t *task, const antientropy_t *actor)
 {
-    if (!ring_vacated (env->ring, task->partition))
+    if (!ring_vacated (actor->ring, task->partition))
         return false;
-    if (task->compared_owners >= ring_owners (env->ring, task->partition))
+    if (task->compared_owners >= ring_owners (actor->ring, task->partition))
         return false;
     if (self->await_owners_until_us == 0)
-        self->await_owners_until_us = env->now_us + PATIENCE_US;
-    return env->now_us < self->await_owners_until_us;
+        self->await_owners_until_us = actor->now_us + PATIENCE_US;
+    return actor->now_us < self->await_owners_until_us;
 }
 
 /*  Finds the next owner to compare the partition with. After the last one, the partition is deleted
  *  here. If a slot of it moves, or no owner is in reach, the partition stays: the replica reports
  *  it again. */
-static void s_next_owner (cleanup_t *self, cleanup_task_t *task, repair_env_t *env, pair_t *pair)
+static void s_next_owner (cleanup_t *self, cleanup_task_t *task, antientropy_t *actor, pair_t *pair)
 {
-    if (s_find_owner (env->ring, task->partition, task->slot, pair))
+    if (s_find_owner (actor->ring, task->partition, task->slot, pair))
         task->phase = CLEANUP_COMPARES;
-    else if (task->compared_owners > 0 && s_may_compare (env->ring, task->partition) &&
-             !s_waits (self, task, env)) {
+    else if (task->compared_owners > 0 && s_may_compare (actor->ring, task->partition) &&
+             !s_waits (self, task, actor)) {
         task->phase = CLEANUP_DISCARDS;
-        s_note_compared (self, task, env->ring);
-        s_discard (self, task, env);
+        s_note_compared (self, task, actor->ring);
+        s_discard (self, task, actor);
     } else
         task->phase = CLEANUP_FREE;
 }
 
 /*  Does what is due in a task. If the task is `open`, it takes waiting partitions. Returns whether
  *  a comparison of `pair` begins. */
-static bool s_advance (cleanup_t *self, cleanup_task_t *task, bool open, repair_env_t *env,
+static bool s_advance (cleanup_t *self, cleanup_task_t *task, bool open, antientropy_t *actor,
                        pair_t *pair)
 {
     if (task->phase == CLEANUP_COMPARES)
         return false;
-    if (task->phase == CLEANUP_DISCARDS && task->due_us <= env->now_us)
-        s_discard (self, task, env);
+    if (task->phase == CLEANUP_DISCARDS && task->due_us <= actor->now_us)
+        s_discard (self, task, actor);
     if (task->phase == CLEANUP_SEEKS_OWNER)
-        s_next_owner (self, task, env, pair);
+        s_next_owner (self, task, actor, pair);
     while (open && task->phase == CLEANUP_FREE && self->count > 0) {
         *task = (cleanup_task_t){.partition = self->partitions[--self->count]};
-        s_next_owner (self, task, env, pair);
+        s_next_owner (self, task, actor, pair);
     }
     return task->phase == CLEANUP_COMPARES;
 }
@@ -251,17 +252,17 @@ static bool s_is_busy (const cleanup_t *self)
     return self->count > 0;
 }
 
-void cleanup_scan (cleanup_t *self, repair_env_t *env)
+void cleanup_scan (cleanup_t *self, antientropy_t *actor)
 {
-    if (!s_is_busy (self) && self->due_us <= env->now_us)
-        s_ask (self, env);
+    if (!s_is_busy (self) && self->due_us <= actor->now_us)
+        s_ask (self, actor);
 }
 
-bool cleanup_next (cleanup_t *self, repair_env_t *env, pair_t *pair)
+bool cleanup_next (cleanup_t *self, antientropy_t *actor, pair_t *pair)
 {
-    size_t open = rate_limit_concurrency (&env->in_flight->rate_limit, CLEANUP_TASKS_COUNT);
+    size_t open = rate_limit_concurrency (&actor->in_flight.rate_limit, CLEANUP_TASKS_COUNT);
     for (size_t i = 0; i < CLEANUP_TASKS_COUNT; i++)
-        if (s_advance (self, &self->tasks[i], i < open, env, pair))
+        if (s_advance (self, &self->tasks[i], i < open, actor, pair))
             return true;
     return false;
 }
@@ -280,33 +281,33 @@ void cleanup_ended (cleanup_t *self, const pair_t *pair, bool done)
 }
 
 /*  A scan has passed the last partition. */
-static void s_pause (cleanup_t *self, const repair_env_t *env)
+static void s_pause (cleanup_t *self, const antientropy_t *actor)
 {
-    self->due_us = env->now_us + self->pause_us;
-    if (self->pause_us < LOOK_US || ring_leaves (env->ring))
+    self->due_us = actor->now_us + self->pause_us;
+    if (self->pause_us < LOOK_US || ring_leaves (actor->ring))
         self->pause_us = LOOK_US;
     else if (self->pause_us < LOOK_MAX_US)
         self->pause_us *= 2;
 }
 
 /*  Records were deleted, so more may be due. */
-static void s_discarded (cleanup_t *self, const discard_reply_t *reply, const repair_env_t *env)
+static void s_discarded (cleanup_t *self, const discard_reply_t *reply, antientropy_t *actor)
 {
     for (size_t i = 0; i < CLEANUP_TASKS_COUNT; i++) {
         cleanup_task_t *task = &self->tasks[i];
         if (task->phase != CLEANUP_DISCARDS || task->request == 0 ||
             task->request != reply->request)
             continue;
-        s_charge (self, reply, env);
+        s_charge (self, reply, actor);
         task->phase = reply->done ? CLEANUP_FREE : CLEANUP_DISCARDS;
-        task->due_us = self->due_us = env->now_us;
+        task->due_us = self->due_us = actor->now_us;
     }
 }
 
-void cleanup_answer (cleanup_t *self, const message_t *message, repair_env_t *env)
+void cleanup_answer (cleanup_t *self, const message_t *message, antientropy_t *actor)
 {
     if (message->type == MESSAGE_discard_reply) {
-        s_discarded (self, &message->discard_reply, env);
+        s_discarded (self, &message->discard_reply, actor);
         return;
     }
     const list_orphans_reply_t *reply = &message->list_orphans_reply;
@@ -316,13 +317,13 @@ void cleanup_answer (cleanup_t *self, const message_t *message, repair_env_t *en
     for (; self->count < reply->partitions.count && self->count < LIMIT_LEFTOVERS_COUNT;
          self->count++)
         self->partitions[self->count] = reply->partitions.items[self->count].number;
-    s_note_scan (self, reply, env);
+    s_note_scan (self, reply, actor);
     self->next = reply->next;
-    self->due_us = env->now_us;
+    self->due_us = actor->now_us;
     if (self->count > 0 && self->pause_us > LOOK_US)
         self->pause_us = LOOK_US;
     if (reply->next == 0)
-        s_pause (self, env);
+        s_pause (self, actor);
 }
 
 void cleanup_follow (cleanup_t *self, const ring_t *ring, uint64_t now_us)

@@ -60,10 +60,10 @@ typedef struct {
 void cleanup_clear (cleanup_t *self);
 
 /*  The next partition to compare, with DIRECTION_PUSH. Returns false if there is none. */
-bool cleanup_next (cleanup_t *self, repair_env_t *env, pair_t *pair);
+bool cleanup_next (cleanup_t *self, antientropy_t *actor, pair_t *pair);
 /*  Asks the replica which partitions have leftover records, if a scan is due. Call it even while
  *  transfers are paused, because the lag depends on the answer. */
-void cleanup_scan (cleanup_t *self, repair_env_t *env);
+void cleanup_scan (cleanup_t *self, antientropy_t *actor);
 /*  Decides whether deletes yield to clients, and sets their pace.
  *
  *  After a join, all former owners delete at once, and each large record dirties a page of its own.
@@ -80,7 +80,7 @@ void cleanup_report (const cleanup_t *self, repair_progress_t *progress);
 /*  The comparison has ended. `done`: the peer has all records. */
 void cleanup_ended (cleanup_t *self, const pair_t *pair, bool done);
 /*  Takes a list_orphans_reply or discard_reply. */
-void cleanup_answer (cleanup_t *self, const message_t *message, repair_env_t *env);
+void cleanup_answer (cleanup_t *self, const message_t *message, antientropy_t *actor);
 /*  When the next tick is due; UINT64_MAX: never. */
 uint64_t cleanup_wake_us (const cleanup_t *self);
 

@@ -6,6 +6,7 @@
 
 #include "messages/memory.h"
 #include "core/merkle.h"
+#include "antientropy_state.h"
 
 #define BRANCHES_US 2000000u
 #define LEAVES_US 4000000u /* a whole leaf is looked at, however many keys it has */
@@ -83,10 +84,10 @@ static void s_put_numbers (number_list_t *list, const uint32_t *numbers, size_t 
         list->items[i].number = numbers[i];
 }
 
-static void s_ask_branches (comparison_t *self, repair_env_t *env)
+static void s_ask_branches (comparison_t *self, antientropy_t *actor)
 {
-    self->request = in_flight_request (env->in_flight);
-    self->due_us = env->now_us + BRANCHES_US;
+    self->request = in_flight_request (&actor->in_flight);
+    self->due_us = actor->now_us + BRANCHES_US;
     for (unsigned side = 0; side < SIDES; side++) {
         message_t *message = message_new (MESSAGE_branches);
         branches_t *branches = &message->branches;
@@ -95,44 +96,44 @@ static void s_ask_branches (comparison_t *self, repair_env_t *env)
         branches->depth = (uint8_t) self->level;
         s_put_numbers (&branches->nodes, self->nodes, self->nodes_count);
         if (self->fenced && side == SIDE_THERE && self->level == 0)
-            ring_rows (env->ring, self->pair.partition, &branches->rows);
-        effects_send (env->effects, pair_replica (&self->pair, side), &message);
+            ring_rows (actor->ring, self->pair.partition, &branches->rows);
+        effects_send (EFFECTS (actor), pair_replica (&self->pair, side), &message);
     }
 }
 
 /*  Ends the comparison after the last repair. A fenced one waits for a flush first. */
-static void s_end (comparison_t *self, repair_env_t *env)
+static void s_end (comparison_t *self, antientropy_t *actor)
 {
     self->phase = self->repair.incomplete ? COMPARISON_FAILED : COMPARISON_DONE;
     if (self->phase == COMPARISON_FAILED || !self->fenced)
         return;
     unsigned side = self->direction == DIRECTION_PULL ? SIDE_HERE : SIDE_THERE;
     self->phase = COMPARISON_SETTLES;
-    self->request = in_flight_request (env->in_flight);
-    self->due_us = env->now_us + BRANCHES_US;
+    self->request = in_flight_request (&actor->in_flight);
+    self->due_us = actor->now_us + BRANCHES_US;
     message_t *message = message_new (MESSAGE_branches);
     message->branches.request = self->request;
     message->branches.id = pair_slot (&self->pair, side);
     s_put_numbers (&message->branches.nodes, &(uint32_t){0}, 1);
-    ring_rows (env->ring, self->pair.partition, &message->branches.rows);
-    effects_send (env->effects, pair_replica (&self->pair, side), &message);
+    ring_rows (actor->ring, self->pair.partition, &message->branches.rows);
+    effects_send (EFFECTS (actor), pair_replica (&self->pair, side), &message);
 }
 
-static void s_ask_leaves (comparison_t *self, repair_env_t *env)
+static void s_ask_leaves (comparison_t *self, antientropy_t *actor)
 {
     self->leaves_asked = self->leaves_count - self->leaves_next;
     if (self->leaves_asked > LIMIT_LEAVES_COUNT)
         self->leaves_asked = LIMIT_LEAVES_COUNT;
-    self->request = in_flight_request (env->in_flight);
-    self->due_us = env->now_us + LEAVES_US;
-    rate_limit_spend (&env->in_flight->rate_limit, LEAF_BYTES * self->leaves_asked, env->now_us);
+    self->request = in_flight_request (&actor->in_flight);
+    self->due_us = actor->now_us + LEAVES_US;
+    rate_limit_spend (&actor->in_flight.rate_limit, LEAF_BYTES * self->leaves_asked, actor->now_us);
     for (unsigned side = 0; side < SIDES; side++) {
         message_t *message = message_new (MESSAGE_leaves);
         message->leaves.request = self->request;
         message->leaves.id = pair_slot (&self->pair, side);
         s_put_numbers (&message->leaves.leaves, self->leaves + self->leaves_next,
                        self->leaves_asked);
-        effects_send (env->effects, pair_replica (&self->pair, side), &message);
+        effects_send (EFFECTS (actor), pair_replica (&self->pair, side), &message);
     }
 }
 
@@ -174,7 +175,7 @@ static void s_confirm (comparison_t *self, const uint32_t *leaves, size_t count)
 }
 
 /*  Asks about the parents of the leaves that differed. */
-static void s_look_again (comparison_t *self, repair_env_t *env)
+static void s_look_again (comparison_t *self, antientropy_t *actor)
 {
     free (self->nodes);
     self->nodes = memory_new (self->leaves_count, sizeof *self->nodes);
@@ -186,11 +187,12 @@ static void s_look_again (comparison_t *self, repair_env_t *env)
     }
     self->level = self->depth - 1;
     self->phase = COMPARISON_CONFIRMS;
-    s_ask_branches (self, env);
+    s_ask_branches (self, actor);
 }
 
 /*  The leaves that differ are known. */
-static void s_reach_leaves (comparison_t *self, repair_env_t *env, uint32_t *leaves, size_t count)
+static void s_reach_leaves (comparison_t *self, antientropy_t *actor, uint32_t *leaves,
+                            size_t count)
 {
     if (self->phase == COMPARISON_CONFIRMS) {
         s_confirm (self, leaves, count);
@@ -201,28 +203,28 @@ static void s_reach_leaves (comparison_t *self, repair_env_t *env, uint32_t *lea
         self->leaves_count = count;
         if (self->direction == DIRECTION_BOTH && count > 0) {
             self->phase = COMPARISON_RESTS;
-            self->due_us = env->now_us + REST_US;
+            self->due_us = actor->now_us + REST_US;
             return;
         }
     }
     self->phase = COMPARISON_LISTS;
 }
 
-static void s_take_branches (comparison_t *self, repair_env_t *env)
+static void s_take_branches (comparison_t *self, antientropy_t *actor)
 {
     size_t count;
     uint32_t *differing = s_differing (self, &count);
     if (differing == NULL)
         self->phase = COMPARISON_FAILED;
     else if (count == 0 || self->level + 1 == self->depth)
-        s_reach_leaves (self, env, differing, count);
+        s_reach_leaves (self, actor, differing, count);
     else {
         free (self->nodes);
         self->nodes = differing;
         self->nodes_count = count;
         self->level++;
         if (!self->fenced) /* that asks at the next pump, unless it is put off */
-            s_ask_branches (self, env);
+            s_ask_branches (self, actor);
     }
 }
 
@@ -285,7 +287,7 @@ static uint64_t *s_differing_keys (const leaf_entry_list_t *ours, size_t ours_en
     return keys;
 }
 
-static void s_take_leaves (comparison_t *self, repair_env_t *env)
+static void s_take_leaves (comparison_t *self, antientropy_t *actor)
 {
     leaves_reply_t *here = &self->answers[SIDE_HERE]->leaves_reply;
     leaves_reply_t *there = &self->answers[SIDE_THERE]->leaves_reply;
@@ -293,11 +295,11 @@ static void s_take_leaves (comparison_t *self, repair_env_t *env)
         self->phase = COMPARISON_FAILED;
         return;
     }
-    rate_limit_spend (&env->in_flight->rate_limit,
-                      ENTRY_BYTES * (here->entries.count + there->entries.count), env->now_us);
+    rate_limit_spend (&actor->in_flight.rate_limit,
+                      ENTRY_BYTES * (here->entries.count + there->entries.count), actor->now_us);
     size_t covered = here->covered < there->covered ? here->covered : there->covered;
     uint32_t last = self->leaves[self->leaves_next + covered - 1];
-    uint32_t partitions = ring_identity (env->ring)->partitions;
+    uint32_t partitions = ring_identity (actor->ring)->partitions;
     size_t count;
     uint64_t *keys = s_differing_keys (
         &here->entries, s_until (&here->entries, partitions, self->depth, last), &there->entries,
@@ -309,12 +311,12 @@ static void s_take_leaves (comparison_t *self, repair_env_t *env)
 
 /* ---- phases ---- */
 
-bool comparison_answer (comparison_t *self, repair_env_t *env, message_t *message, unsigned side)
+bool comparison_answer (comparison_t *self, antientropy_t *actor, message_t *message, unsigned side)
 {
     if (message->type == MESSAGE_fetch_reply) {
         if (self->repair.request == 0 || self->repair.request != message->fetch_reply.request)
             return false;
-        key_repair_fetched (&self->repair, env, &message->fetch_reply, side);
+        key_repair_fetched (&self->repair, actor, &message->fetch_reply, side);
         return true;
     }
     bool leaves = self->phase == COMPARISON_LISTS;
@@ -340,9 +342,9 @@ bool comparison_answer (comparison_t *self, repair_env_t *env, message_t *messag
         return true;
     self->request = 0;
     if (leaves)
-        s_take_leaves (self, env);
+        s_take_leaves (self, actor);
     else
-        s_take_branches (self, env);
+        s_take_branches (self, actor);
     s_drop_answers (self);
     return true;
 }
@@ -354,52 +356,52 @@ void comparison_settled (comparison_t *self, bool stored, bool counts)
 
 /*  Asks for the root's children when the rate limit allows it. A fenced one does not wait: its slot
  *  may answer no read until the end. */
-static void s_begin (comparison_t *self, repair_env_t *env)
+static void s_begin (comparison_t *self, antientropy_t *actor)
 {
-    rate_limit_t *limit = &env->in_flight->rate_limit;
+    rate_limit_t *limit = &actor->in_flight.rate_limit;
     if (!self->fenced) {
-        if (!rate_limit_is_free (limit, env->now_us))
+        if (!rate_limit_is_free (limit, actor->now_us))
             return;
-        rate_limit_spend (limit, BEGIN_BYTES, env->now_us);
+        rate_limit_spend (limit, BEGIN_BYTES, actor->now_us);
     }
-    s_ask_branches (self, env);
+    s_ask_branches (self, actor);
 }
 
 /*  Lists the next leaves while earlier states are being stored. Ends after the last leaf. */
-static void s_list (comparison_t *self, repair_env_t *env)
+static void s_list (comparison_t *self, antientropy_t *actor)
 {
     if (self->leaves_next < self->leaves_count) {
-        if (!rate_limit_is_free (&env->in_flight->rate_limit, env->now_us))
+        if (!rate_limit_is_free (&actor->in_flight.rate_limit, actor->now_us))
             return;
         self->phase = COMPARISON_LISTS;
-        s_ask_leaves (self, env);
+        s_ask_leaves (self, actor);
     } else if (key_repair_over (&self->repair))
-        s_end (self, env);
+        s_end (self, actor);
 }
 
-void comparison_pump (comparison_t *self, repair_env_t *env)
+void comparison_pump (comparison_t *self, antientropy_t *actor)
 {
-    if (self->request != 0 && self->due_us <= env->now_us)
+    if (self->request != 0 && self->due_us <= actor->now_us)
         self->phase = COMPARISON_FAILED;
     switch (self->phase) {
     case COMPARISON_DESCENDS:
         if (self->request == 0)
-            s_begin (self, env);
+            s_begin (self, actor);
         break;
     case COMPARISON_RESTS:
-        if (self->due_us <= env->now_us)
-            s_look_again (self, env);
+        if (self->due_us <= actor->now_us)
+            s_look_again (self, actor);
         break;
     case COMPARISON_LISTS:
         if (self->request == 0)
-            s_list (self, env);
+            s_list (self, actor);
         break;
     case COMPARISON_REPAIRS:
-        key_repair_pump (&self->repair, env);
+        key_repair_pump (&self->repair, actor);
         if (self->repair.failed)
             self->phase = COMPARISON_FAILED;
         else if (key_repair_idle (&self->repair))
-            s_list (self, env);
+            s_list (self, actor);
         break;
     case COMPARISON_CONFIRMS:
     case COMPARISON_SETTLES:

@@ -60,11 +60,12 @@ void comparison_destroy (comparison_t **self_p, in_flight_t *in_flight);
 
 /*  Takes a branches_reply, leaves_reply or fetch_reply of that side, and may move its fields out.
  *  Returns whether the reply belongs to this comparison. */
-bool comparison_answer (comparison_t *self, repair_env_t *env, message_t *message, unsigned side);
+bool comparison_answer (comparison_t *self, antientropy_t *actor, message_t *message,
+                        unsigned side);
 /*  A state that this comparison sent is acknowledged, refused or overdue. */
 void comparison_settled (comparison_t *self, bool stored, bool counts);
 /*  Sends the requests that are due, as far as the window allows. */
-void comparison_pump (comparison_t *self, repair_env_t *env);
+void comparison_pump (comparison_t *self, antientropy_t *actor);
 /*  When the next tick is due; UINT64_MAX: never. */
 uint64_t comparison_wake_us (const comparison_t *self);
 

@@ -7,6 +7,7 @@
 #include "messages/memory.h"
 #include "core/hash.h"
 #include "core/key/object.h"
+#include "antientropy_state.h"
 
 #define FETCH_KEYS 64u      /* in one request, so that no client's read waits long behind it */
 #define FETCH_US 8000000u   /* for 4 MB, and for the requests before them */
@@ -78,7 +79,7 @@ size_t key_repair_left (const key_repair_t *self)
 
 /* ---- fetching ---- */
 
-static void s_ask (key_repair_t *self, repair_env_t *env, unsigned side)
+static void s_ask (key_repair_t *self, antientropy_t *actor, unsigned side)
 {
     message_t *message = message_new (MESSAGE_fetch);
     fetch_t *fetch = &message->fetch;
@@ -88,30 +89,31 @@ static void s_ask (key_repair_t *self, repair_env_t *env, unsigned side)
     fetch->keys.count = self->asked_count;
     for (size_t i = 0; i < self->asked_count; i++)
         fetch->keys.items[i].hash = self->keys[self->next + i];
-    effects_send (env->effects, pair_replica (&self->pair, side), &message);
+    effects_send (EFFECTS (actor), pair_replica (&self->pair, side), &message);
 }
 
-static void s_fetch (key_repair_t *self, repair_env_t *env)
+static void s_fetch (key_repair_t *self, antientropy_t *actor)
 {
     uint32_t age_ms;
-    self->request = in_flight_request (env->in_flight);
+    self->request = in_flight_request (&actor->in_flight);
     self->asked_stamps[SIDE_HERE] =
-        ring_stamp (env->ring, ring_self (env->ring), env->now_us, &age_ms);
-    self->asked_stamps[SIDE_THERE] = ring_stamp (env->ring, self->pair.peer, env->now_us, &age_ms);
-    self->due_us = env->now_us + FETCH_US;
-    self->asked_count = rate_limit_batch (&env->in_flight->rate_limit, FETCH_KEYS);
+        ring_stamp (actor->ring, ring_self (actor->ring), actor->now_us, &age_ms);
+    self->asked_stamps[SIDE_THERE] =
+        ring_stamp (actor->ring, self->pair.peer, actor->now_us, &age_ms);
+    self->due_us = actor->now_us + FETCH_US;
+    self->asked_count = rate_limit_batch (&actor->in_flight.rate_limit, FETCH_KEYS);
     if (self->asked_count > self->count - self->next)
         self->asked_count = self->count - self->next;
-    env->in_flight->fetches++;
+    actor->in_flight.fetches++;
     self->answered[SIDE_HERE] = self->direction == DIRECTION_PULL; /* this node sends nothing */
     self->answered[SIDE_THERE] =
         self->direction == DIRECTION_PUSH; /* the other node sends nothing */
     for (unsigned side = 0; side < SIDES; side++)
         if (!self->answered[side])
-            s_ask (self, env, side);
+            s_ask (self, actor, side);
 }
 
-static void s_pack (key_repair_t *self, repair_env_t *env, unsigned to, bytes_t *key,
+static void s_pack (key_repair_t *self, antientropy_t *actor, unsigned to, bytes_t *key,
                     bytes_t *state, bool counts)
 {
     in_flight_state_t *parcel = &self->outgoing[self->outgoing_count++];
@@ -121,7 +123,7 @@ static void s_pack (key_repair_t *self, repair_env_t *env, unsigned to, bytes_t 
                                   .is_repair = counts};
     parcel->key = bytes_take (key);
     parcel->state = bytes_take (state);
-    env->in_flight->waiting += parcel->state.size;
+    actor->in_flight.waiting += parcel->state.size;
     self->bytes += parcel->state.size;
 }
 
@@ -144,7 +146,7 @@ static bytes_t s_merge (bytes_t a, bytes_t b)
 }
 
 /*  Both replicas have the key: each gets the merge, unless it has exactly that. */
-static void s_pack_both (key_repair_t *self, repair_env_t *env, key_state_t *here,
+static void s_pack_both (key_repair_t *self, antientropy_t *actor, key_state_t *here,
                          key_state_t *there)
 {
     if (bytes_equal (here->state, there->state))
@@ -158,10 +160,10 @@ static void s_pack_both (key_repair_t *self, repair_env_t *env, key_state_t *her
     if (!bytes_equal (there->state, merged)) {
         bytes_t key = bytes_copy (here->key.data, here->key.size);
         bytes_t state = bytes_copy (merged.data, merged.size);
-        s_pack (self, env, SIDE_THERE, &key, &state, !here_lacks);
+        s_pack (self, actor, SIDE_THERE, &key, &state, !here_lacks);
     }
     if (here_lacks)
-        s_pack (self, env, SIDE_HERE, &here->key, &merged, true);
+        s_pack (self, actor, SIDE_HERE, &here->key, &merged, true);
     bytes_clear (&merged);
 }
 
@@ -201,7 +203,7 @@ static void s_sift (key_repair_t *self, key_state_list_t *copies, size_t covered
 }
 
 /*  Both replicas have answered: packs what each of them lacks. */
-static void s_sort_out (key_repair_t *self, repair_env_t *env)
+static void s_sort_out (key_repair_t *self, antientropy_t *actor)
 {
     key_state_list_t *ours = &self->copies[SIDE_HERE], *theirs = &self->copies[SIDE_THERE];
     size_t covered = self->asked_count;
@@ -211,7 +213,7 @@ static void s_sort_out (key_repair_t *self, repair_env_t *env)
             covered = self->covered[side];
     s_sift (self, ours, covered);
     s_sift (self, theirs, covered);
-    s_drop_parcels (self, env->in_flight);
+    s_drop_parcels (self, &actor->in_flight);
     self->outgoing =
         memory_new (PARCELS_A_KEY * (ours->count + theirs->count), sizeof *self->outgoing);
     size_t h = 0, t = 0;
@@ -220,11 +222,11 @@ static void s_sort_out (key_repair_t *self, repair_env_t *env)
         key_state_t *there = t < theirs->count ? &theirs->items[t] : NULL;
         int order = here == NULL ? 1 : there == NULL ? -1 : bytes_compare (here->key, there->key);
         if (order < 0)
-            s_pack (self, env, SIDE_THERE, &here->key, &here->state, true);
+            s_pack (self, actor, SIDE_THERE, &here->key, &here->state, true);
         else if (order > 0)
-            s_pack (self, env, SIDE_HERE, &there->key, &there->state, true);
+            s_pack (self, actor, SIDE_HERE, &there->key, &there->state, true);
         else
-            s_pack_both (self, env, here, there);
+            s_pack_both (self, actor, here, there);
         h += order <= 0;
         t += order >= 0;
     }
@@ -232,7 +234,8 @@ static void s_sort_out (key_repair_t *self, repair_env_t *env)
     s_drop_copies (self);
 }
 
-void key_repair_fetched (key_repair_t *self, repair_env_t *env, fetch_reply_t *reply, unsigned side)
+void key_repair_fetched (key_repair_t *self, antientropy_t *actor, fetch_reply_t *reply,
+                         unsigned side)
 {
     if (self->request == 0 || self->answered[side])
         return;
@@ -253,8 +256,8 @@ void key_repair_fetched (key_repair_t *self, repair_env_t *env, fetch_reply_t *r
     if (!self->answered[SIDE_HERE] || !self->answered[SIDE_THERE])
         return;
     self->request = 0;
-    env->in_flight->fetches--;
-    s_sort_out (self, env);
+    actor->in_flight.fetches--;
+    s_sort_out (self, actor);
 }
 
 /* ---- sending ---- */
@@ -269,27 +272,28 @@ void key_repair_settled (key_repair_t *self, bool stored, bool counts)
     self->failed = self->failed || ++self->losses >= LOSSES_COUNT;
 }
 
-static void s_send (key_repair_t *self, repair_env_t *env)
+static void s_send (key_repair_t *self, antientropy_t *actor)
 {
     while (self->outgoing_next < self->outgoing_count) {
         in_flight_state_t *parcel = &self->outgoing[self->outgoing_next];
         size_t bytes = parcel->state.size;
-        if (!in_flight_has_room (env->in_flight, self->comparison_number, bytes, env->now_us))
+        if (!in_flight_has_room (&actor->in_flight, self->comparison_number, bytes, actor->now_us))
             return;
         parcel->hash = hash_bytes (parcel->state);
-        in_flight_send (env->in_flight, self->comparison_number, parcel, env->now_us, env->effects);
-        env->in_flight->waiting -= bytes;
+        in_flight_send (&actor->in_flight, self->comparison_number, parcel, actor->now_us,
+                        EFFECTS (actor));
+        actor->in_flight.waiting -= bytes;
         self->outgoing_next++;
         self->outstanding++;
     }
 }
 
-void key_repair_pump (key_repair_t *self, repair_env_t *env)
+void key_repair_pump (key_repair_t *self, antientropy_t *actor)
 {
-    s_send (self, env);
-    if (self->request != 0 && self->due_us <= env->now_us)
+    s_send (self, actor);
+    if (self->request != 0 && self->due_us <= actor->now_us)
         self->failed = true;
     if (self->request == 0 && !self->failed && self->outgoing_next == self->outgoing_count &&
-        self->next < self->count && in_flight_may_fetch (env->in_flight, env->now_us))
-        s_fetch (self, env);
+        self->next < self->count && in_flight_may_fetch (&actor->in_flight, actor->now_us))
+        s_fetch (self, actor);
 }

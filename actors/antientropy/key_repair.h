@@ -45,9 +45,9 @@ void key_repair_begin (key_repair_t *self, uint64_t **keys_p, size_t count);
 void key_repair_clear (key_repair_t *self, in_flight_t *in_flight);
 
 /*  Sends and asks for as many states as have room. */
-void key_repair_pump (key_repair_t *self, repair_env_t *env);
+void key_repair_pump (key_repair_t *self, antientropy_t *actor);
 /*  A fetch_reply to `request` came from that side. */
-void key_repair_fetched (key_repair_t *self, repair_env_t *env, fetch_reply_t *reply,
+void key_repair_fetched (key_repair_t *self, antientropy_t *actor, fetch_reply_t *reply,
                          unsigned side);
 /*  A state that was sent is acknowledged, refused or overdue. */
 void key_repair_settled (key_repair_t *self, bool stored, bool counts);

@@ -1,6 +1,8 @@
 /*  pair.c - see pair.h. */
 #include "pair.h"
 
+#include "antientropy_state.h"
+
 bool pair_exists (const pair_t *pair, const ring_t *ring)
 {
     const identity_t *identity = ring_identity (ring);
@@ -25,17 +27,16 @@ address_t pair_replica (const pair_t *pair, unsigned side)
     return (address_t){.node = side == SIDE_HERE ? 0 : pair->peer, .role = ROLE_REPLICA};
 }
 
-void pair_publish (const pair_t *self, const ring_t *ring, const char *node, uint64_t keys,
-                   uint64_t wall_ms, effects_t *effects)
+void pair_publish (const pair_t *self, uint64_t keys, antientropy_t *actor)
 {
-    const member_t *member = ring_member (ring, self->peer);
+    const member_t *member = ring_member (actor->ring, self->peer);
     if (member == NULL)
         return;
     repair_event_t event = {0};
-    GIVE (repair_event, &event, node, bytes_text (node));
-    GIVE (repair_event, &event, time, wall_ms);
+    GIVE (repair_event, &event, node, bytes_text (actor->settings.name));
+    GIVE (repair_event, &event, time, actor->wall_ms);
     GIVE (repair_event, &event, kind, bytes_text ("anti_entropy"));
     GIVE (repair_event, &event, peer, bytes_lend (member->name));
     GIVE (repair_event, &event, keys, keys);
-    effects_publish (effects, "repair", &repair_event_schema, &event);
+    effects_publish (EFFECTS (actor), "repair", &repair_event_schema, &event);
 }

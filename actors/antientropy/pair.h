@@ -34,15 +34,9 @@ typedef enum {
 slot_id_t pair_slot (const pair_t *pair, unsigned side);
 address_t pair_replica (const pair_t *pair, unsigned side);
 
-/*  The ring, the states in flight, the time and the effects of one step. */
-typedef struct {
-    const ring_t *ring;
-    in_flight_t *in_flight;
-    uint64_t now_us;
-    effects_t *effects;
-} repair_env_t;
-/*  Publishes the `repair` event: this `node` and the peer have repaired so many keys. */
-void pair_publish (const pair_t *self, const ring_t *ring, const char *node, uint64_t keys,
-                   uint64_t wall_ms, effects_t *effects);
+typedef struct antientropy antientropy_t;
+
+/*  Publishes the `repair` event: this node and the peer have repaired so many keys. */
+void pair_publish (const pair_t *self, uint64_t keys, antientropy_t *actor);
 
 #endif

@@ -53,11 +53,11 @@ void purge_follow (purges_t *self, const ring_t *ring, uint64_t now_us);
 void purge_pause (purges_t *self, bool paused);
 
 /*  Take a list_tombstones_reply, which is emptied, and a purge_reply of `node` (0: this node). */
-void purge_found (purges_t *self, list_tombstones_reply_t *reply, repair_env_t *env);
-void purge_answer (purges_t *self, const purge_reply_t *reply, uint64_t node, repair_env_t *env);
+void purge_found (purges_t *self, list_tombstones_reply_t *reply, antientropy_t *actor);
+void purge_answer (purges_t *self, const purge_reply_t *reply, uint64_t node, antientropy_t *actor);
 
 /*  Sends the requests that are due; `purge_wake_us` is when the next tick is due. */
-void purge_pump (purges_t *self, repair_env_t *env);
+void purge_pump (purges_t *self, antientropy_t *actor);
 uint64_t purge_wake_us (const purges_t *self, const ring_t *ring, uint64_t now_us);
 
 #endif

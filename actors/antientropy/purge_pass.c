@@ -1,6 +1,8 @@
 /*  purge_pass.c - see purge_pass.h. */
 #include "purge_pass.h"
 
+#include "antientropy_state.h"
+
 #define PASS_US UINT64_C (15000000)
 #define SEARCH_US 5000000u /* time-out of a reply of the replica here */
 #define REST_KEY_US 400u   /* about 50 times the cost of finding a key */
@@ -25,29 +27,29 @@ static uint64_t s_due_us (const purge_pass_t *self, uint32_t partitions)
     return due_us > self->rest_us ? due_us : self->rest_us;
 }
 
-bool purge_pass_is_due (purge_pass_t *self, const repair_env_t *env)
+bool purge_pass_is_due (purge_pass_t *self, const antientropy_t *actor)
 {
-    uint32_t partitions = ring_identity (env->ring)->partitions;
-    if (self->request != 0 && self->request_due_us <= env->now_us)
+    uint32_t partitions = ring_identity (actor->ring)->partitions;
+    if (self->request != 0 && self->request_due_us <= actor->now_us)
         purge_pass_stop (self);
-    if (self->request != 0 || s_due_us (self, partitions) > env->now_us)
+    if (self->request != 0 || s_due_us (self, partitions) > actor->now_us)
         return false;
     if (!self->running) {
         self->number++;
         self->running = true;
-        self->end_us = env->now_us + s_left_us (self, partitions);
+        self->end_us = actor->now_us + s_left_us (self, partitions);
     }
     return true;
 }
 
 void purge_pass_ask (purge_pass_t *self, uint32_t replies, uint32_t keys, bytes_t busy,
-                     repair_env_t *env)
+                     antientropy_t *actor)
 {
-    uint32_t partitions = ring_identity (env->ring)->partitions;
-    uint64_t left_us = self->end_us > env->now_us ? self->end_us - env->now_us : 0;
+    uint32_t partitions = ring_identity (actor->ring)->partitions;
+    uint64_t left_us = self->end_us > actor->now_us ? self->end_us - actor->now_us : 0;
     message_t *message = message_new (MESSAGE_list_tombstones);
-    self->request = in_flight_request (env->in_flight);
-    self->request_due_us = env->now_us + SEARCH_US;
+    self->request = in_flight_request (&actor->in_flight);
+    self->request_due_us = actor->now_us + SEARCH_US;
     message->list_tombstones =
         (list_tombstones_t){.request = self->request,
                             .partition = self->partition,
@@ -56,7 +58,7 @@ void purge_pass_ask (purge_pass_t *self, uint32_t replies, uint32_t keys, bytes_
                             .more = replies - 1,
                             .keys = keys,
                             .until = (uint32_t) ((PASS_US - left_us) * partitions / PASS_US)};
-    effects_send_here (env->effects, ROLE_REPLICA, &message);
+    effects_send_here (EFFECTS (actor), ROLE_REPLICA, &message);
 }
 
 bool purge_pass_take (purge_pass_t *self, list_tombstones_reply_t *reply, uint64_t now_us)

@@ -25,11 +25,11 @@ typedef struct {
 void purge_pass_stop (purge_pass_t *self);
 
 /*  Returns true if a request is due. It may begin the next pass. */
-bool purge_pass_is_due (purge_pass_t *self, const repair_env_t *env);
+bool purge_pass_is_due (purge_pass_t *self, const antientropy_t *actor);
 /*  Sends the request that is due, for at most `replies` replies. The last of them is the one that
  *  brings their keys to `keys`. Takes `busy`. */
 void purge_pass_ask (purge_pass_t *self, uint32_t replies, uint32_t keys, bytes_t busy,
-                     repair_env_t *env);
+                     antientropy_t *actor);
 /*  Takes the position of a reply. Returns false if that reply is not awaited. */
 bool purge_pass_take (purge_pass_t *self, list_tombstones_reply_t *reply, uint64_t now_us);
 

@@ -9,6 +9,7 @@
 #include "core/hash.h"
 #include "core/rtt.h"
 #include "core/voters.h"
+#include "antientropy_state.h"
 
 #define AGAIN_US 1000000u
 #define PATIENCE_US 5000000u /* a slot in DOUBT waits so long for owners and their tables */
@@ -16,9 +17,9 @@
 
 /* ---- life ---- */
 
-void rebuild_init (rebuild_t *self, const char *name)
+void rebuild_init (rebuild_t *self)
 {
-    *self = (rebuild_t){.name = name, .next_us = UINT64_MAX};
+    *self = (rebuild_t){.next_us = UINT64_MAX};
 }
 
 void rebuild_clear (rebuild_t *self)
@@ -51,24 +52,24 @@ static recovery_t *s_find (rebuild_t *self, uint32_t partition)
 
 /* ---- the monitor stream ---- */
 
-static void s_publish (const rebuild_t *self, const recovery_t *recovery, const ring_t *ring,
-                       const char *phase, uint64_t wall_ms, effects_t *effects)
+static void s_publish (const recovery_t *recovery, const char *phase, antientropy_t *actor)
 {
     if (recovery->settles)
         return;
     transfer_event_t event = {0};
-    GIVE (transfer_event, &event, node, bytes_text (self->name));
-    GIVE (transfer_event, &event, time, wall_ms);
+    GIVE (transfer_event, &event, node, bytes_text (actor->settings.name));
+    GIVE (transfer_event, &event, time, actor->wall_ms);
     GIVE (transfer_event, &event, partition, recovery->partition);
     GIVE (transfer_event, &event, slot, recovery->here);
-    bytes_t own = bytes_text (self->name), other = ring_name (ring, recovery->source);
+    bytes_t own = bytes_text (actor->settings.name),
+            other = ring_name (actor->ring, recovery->source);
     GIVE (transfer_event, &event, from, recovery->closes ? own : other);
     GIVE (transfer_event, &event, to, recovery->closes ? other : own);
     GIVE (transfer_event, &event, phase, bytes_text (phase));
     GIVE (transfer_event, &event, done, recovery->done_keys + recovery->running_keys);
     GIVE (transfer_event, &event, total,
           recovery->done_keys + recovery->running_keys + recovery->left_keys);
-    effects_publish (effects, "transfer", &transfer_event_schema, &event);
+    effects_publish (EFFECTS (actor), "transfer", &transfer_event_schema, &event);
 }
 
 /*  The phase's name in the `transfer` event. */
@@ -77,11 +78,11 @@ static const char *s_phase (const recovery_t *recovery)
     return recovery->incoming ? "stream" : recovery->closes ? "close" : "rebuild";
 }
 
-void rebuild_publish (rebuild_t *self, const ring_t *ring, uint64_t wall_ms, effects_t *effects)
+void rebuild_publish (rebuild_t *self, antientropy_t *actor)
 {
     for (size_t i = 0; self->running > 0 && i < self->count; i++)
         if (self->slots[i].running)
-            s_publish (self, &self->slots[i], ring, s_phase (&self->slots[i]), wall_ms, effects);
+            s_publish (&self->slots[i], s_phase (&self->slots[i]), actor);
 }
 
 void rebuild_report (const rebuild_t *self, rebuilding_list_t *slots)
@@ -166,8 +167,9 @@ static void s_await (recovery_t *recovery, bool awaits)
     recovery->awaits_leaver = awaits;
 }
 
-void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, effects_t *effects)
+void rebuild_follow (rebuild_t *self, antientropy_t *actor)
 {
+    const ring_t *ring = actor->ring;
     rebuild_t former = *self;
     self->slots = NULL;
     self->count = self->running = 0;
@@ -192,7 +194,7 @@ void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, 
                                      .settles = settling != NULL,
                                      .stages = ring_stages (ring, p),
                                      .version = slot->version,
-                                     .since_us = event->now_us};
+                                     .since_us = actor->now_us};
         s_await (recovery, clearing && (slot->phase == SLOT_REBUILD || slot->copied) &&
                                ring_vacated (ring, p));
         self->running += recovery->running;
@@ -205,14 +207,14 @@ void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, 
         const slot_t *slot = ring_slot (ring, old->partition, old->here);
         if (old->closes ? slot->owner == 0
                         : slot->owner == ring_self (ring) && slot_is_whole (slot))
-            s_publish (self, old, ring, "done", event->wall_ms, effects);
+            s_publish (old, "done", actor);
         else if (old->incoming && !s_comes (ring, slot))
-            s_publish (self, old, ring, "aborted", event->wall_ms, effects);
+            s_publish (old, "aborted", actor);
     }
     rebuild_clear (&former);
     if (self->cursor >= self->count)
         self->cursor = 0;
-    self->next_us = self->count > 0 ? event->now_us : UINT64_MAX;
+    self->next_us = self->count > 0 ? actor->now_us : UINT64_MAX;
 }
 
 bool rebuild_holds (const ring_t *ring, const pair_t *pair, uint64_t version)
@@ -370,26 +372,25 @@ static uint64_t s_missing (const recovery_t *recovery, const ring_t *ring)
     return 0;
 }
 
-static void s_tell (const recovery_t *recovery, effects_t *effects)
+static void s_tell (const recovery_t *recovery, antientropy_t *actor)
 {
     message_t *message = message_new (MESSAGE_slot_rebuilt);
     message->slot_rebuilt.id =
         (slot_id_t){.partition = recovery->partition, .slot = recovery->here};
     message->slot_rebuilt.version = recovery->version;
     message->slot_rebuilt.stages = recovery->stages;
-    effects_send_here (effects, ROLE_GOSSIP, &message);
+    effects_send_here (EFFECTS (actor), ROLE_GOSSIP, &message);
 }
 
 /*  A comparison with the owner of slot `there` begins. */
-static pair_t s_begin (rebuild_t *self, recovery_t *recovery, const ring_t *ring, uint8_t there,
-                       uint64_t wall_ms, effects_t *effects)
+static pair_t s_begin (rebuild_t *self, recovery_t *recovery, uint8_t there, antientropy_t *actor)
 {
     recovery->running = true;
     recovery->needs = 0;
-    recovery->source = ring_slot (ring, recovery->partition, there)->owner;
+    recovery->source = ring_slot (actor->ring, recovery->partition, there)->owner;
     self->running++;
     if (!recovery->begun)
-        s_publish (self, recovery, ring, s_phase (recovery), wall_ms, effects);
+        s_publish (recovery, s_phase (recovery), actor);
     recovery->begun = true;
     return (pair_t){.partition = recovery->partition,
                     .here = recovery->here,
@@ -397,14 +398,13 @@ static pair_t s_begin (rebuild_t *self, recovery_t *recovery, const ring_t *ring
                     .peer = recovery->source};
 }
 
-bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, unsigned room,
-                   pair_t *pair, effects_t *effects)
+bool rebuild_next (rebuild_t *self, unsigned room, pair_t *pair, antientropy_t *actor)
 {
-    uint64_t now_us = event->now_us;
+    const ring_t *ring = actor->ring;
     if ((room & ~self->room) != 0) /* a slot may have waited for that */
-        self->next_us = now_us;
+        self->next_us = actor->now_us;
     self->room = room;
-    if (self->next_us > now_us)
+    if (self->next_us > actor->now_us)
         return false;
     uint64_t earliest_us = UINT64_MAX;
     size_t passed = 0, looks = 0;
@@ -413,10 +413,10 @@ bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, un
         self->cursor = self->cursor + 1 < self->count ? self->cursor + 1 : 0;
         if (recovery->running)
             continue;
-        if (recovery->due_us <= now_us || (recovery->needs & room) != 0) {
+        if (recovery->due_us <= actor->now_us || (recovery->needs & room) != 0) {
             uint8_t there = 0;
             looks++;
-            obstacle_t obstacle = s_advance (recovery, ring, now_us, &there);
+            obstacle_t obstacle = s_advance (recovery, ring, actor->now_us, &there);
             recovery->awaited_member = obstacle == OBSTACLE_WAIT ? s_missing (recovery, ring) : 0;
             if (obstacle != OBSTACLE_MERGE)
                 recovery->needs = 0;
@@ -424,7 +424,7 @@ bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, un
                 recovery->needs = ROOM_LARGE;
             unsigned needs = recovery->needs != 0 ? recovery->needs : ROOM_TRIAL | ROOM_LARGE;
             if (obstacle == OBSTACLE_MERGE && (needs & room) != 0) {
-                *pair = s_begin (self, recovery, ring, there, event->wall_ms, effects);
+                *pair = s_begin (self, recovery, there, actor);
                 return true;
             }
             if (obstacle == OBSTACLE_MERGE && recovery->needs == 0) { /* trials end soon */
@@ -432,13 +432,13 @@ bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, un
                 return false;
             }
             if (obstacle == OBSTACLE_NONE)
-                s_tell (recovery, effects);
-            recovery->due_us = now_us + AGAIN_US;
+                s_tell (recovery, actor);
+            recovery->due_us = actor->now_us + AGAIN_US;
         }
         if (recovery->due_us < earliest_us)
             earliest_us = recovery->due_us;
     }
-    self->next_us = passed == self->count ? earliest_us : now_us;
+    self->next_us = passed == self->count ? earliest_us : actor->now_us;
     return false;
 }
 

@@ -16,7 +16,6 @@
 #ifndef CARTWHEEL_REBUILD_H
 #define CARTWHEEL_REBUILD_H
 
-#include "core/event.h"
 #include "key_repair.h"
 
 /*  Owners of other regions come last, and only if this region's other slots are not all READY. The
@@ -61,7 +60,6 @@ typedef struct {
 } recovery_t;
 
 typedef struct {
-    const char *name;  /* of this node; not owned */
     recovery_t *slots; /* sorted by partition; owned */
     size_t count;
     size_t running; /* comparisons */
@@ -70,21 +68,19 @@ typedef struct {
     uint64_t next_us; /* nothing is due before; UINT64_MAX: never */
 } rebuild_t;
 
-void rebuild_init (rebuild_t *self, const char *name);
+void rebuild_init (rebuild_t *self);
 void rebuild_clear (rebuild_t *self);
 
 /*  How many slots of ours are not READY. */
 size_t rebuild_lacking (const rebuild_t *self);
 
-/*  After a new ring. Publishes `transfer` (done) for slots that have become READY. In each function
- *  of this module, only the time of `event` is used. */
-void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, effects_t *effects);
+/*  After a new ring. Publishes `transfer` (done) for slots that have become READY. */
+void rebuild_follow (rebuild_t *self, antientropy_t *actor);
 
 /*  Finds the next pair to compare one way; its slot is skipped until rebuild_ended. Returns false
  *  if there is none: `next_us` tells when to call again. Reports complete slots to gossip.
  *  `room` has ROOM_ bits. With neither ROOM_TRIAL nor ROOM_LARGE, `next_us` does not count. */
-bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, unsigned room,
-                   pair_t *pair, effects_t *effects);
+bool rebuild_next (rebuild_t *self, unsigned room, pair_t *pair, antientropy_t *actor);
 /*  The direction in which to compare such a pair. */
 direction_t rebuild_direction (rebuild_t *self, const pair_t *pair);
 
@@ -102,7 +98,7 @@ void rebuild_moved (rebuild_t *self, const pair_t *pair, uint64_t keys, uint64_t
 bool rebuild_holds (const ring_t *ring, const pair_t *pair, uint64_t version);
 
 /*  Publishes `transfer` for each slot that is being compared. */
-void rebuild_publish (rebuild_t *self, const ring_t *ring, uint64_t wall_ms, effects_t *effects);
+void rebuild_publish (rebuild_t *self, antientropy_t *actor);
 /*  Fills a list, which owns its items. */
 void rebuild_report (const rebuild_t *self, rebuilding_list_t *slots);
 

@@ -5,19 +5,20 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "antientropy_state.h"
 
 #define ANSWER_US 2000000u
 #define ROOT_BYTES 16u
 
-void roots_ask (root_query_t *self, pair_t **pairs_p, size_t count, repair_env_t *env)
+void roots_ask (root_query_t *self, pair_t **pairs_p, size_t count, antientropy_t *actor)
 {
     roots_clear (self);
     self->pairs = *pairs_p;
     *pairs_p = NULL;
     self->count = count;
     self->peer = self->pairs[0].peer;
-    self->request = in_flight_request (env->in_flight);
-    self->due_us = env->now_us + ANSWER_US;
+    self->request = in_flight_request (&actor->in_flight);
+    self->due_us = actor->now_us + ANSWER_US;
     for (unsigned side = 0; side < SIDES; side++) {
         message_t *message = message_new (MESSAGE_roots);
         message->roots.request = self->request;
@@ -26,9 +27,9 @@ void roots_ask (root_query_t *self, pair_t **pairs_p, size_t count, repair_env_t
         ids->count = count;
         for (size_t i = 0; i < count; i++)
             ids->items[i] = pair_slot (&self->pairs[i], side);
-        effects_send (env->effects, pair_replica (&self->pairs[0], side), &message);
+        effects_send (EFFECTS (actor), pair_replica (&self->pairs[0], side), &message);
     }
-    rate_limit_spend (&env->in_flight->rate_limit, ROOT_BYTES * count, env->now_us);
+    rate_limit_spend (&actor->in_flight.rate_limit, ROOT_BYTES * count, actor->now_us);
 }
 
 bool roots_answer (root_query_t *self, roots_reply_t *reply, unsigned side)

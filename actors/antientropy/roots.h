@@ -24,7 +24,7 @@ typedef struct {
 
 /*  Asks both replicas for the roots of these pairs, all with one peer, at most LIMIT_ROOTS_COUNT.
  *  Takes the list. */
-void roots_ask (root_query_t *self, pair_t **pairs_p, size_t count, repair_env_t *env);
+void roots_ask (root_query_t *self, pair_t **pairs_p, size_t count, antientropy_t *actor);
 /*  Takes a roots_reply from that side. Returns whether both have answered. */
 bool roots_answer (root_query_t *self, roots_reply_t *reply, unsigned side);
 /*  The result for one pair, when both have answered or the request was given up. */

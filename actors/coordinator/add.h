@@ -16,12 +16,10 @@
 #include "coordinator_state.h"
 
 /*  Takes the amount and the ticket. Refuses the request if the ticket is damaged. */
-step_t add_open (coordinator_t *self, operation_t *operation, const request_t *request,
-                 effects_t *effects);
+step_t add_open (coordinator_t *self, operation_t *operation, const request_t *request);
 
 /*  Finds the home of the ticket. Refuses the request if that node is stopping or unreachable. */
-step_t add_find_home (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                      effects_t *effects);
+step_t add_find_home (coordinator_t *self, operation_t *operation);
 
 /*  Whether this home may be asked to mint. True for each home of other writes. */
 bool add_may_ask (const coordinator_t *self, const operation_t *operation,
@@ -29,7 +27,7 @@ bool add_may_ask (const coordinator_t *self, const operation_t *operation,
 
 /*  Takes a ticket from a home. If the operation continues, that home is to be asked to count. */
 step_t add_take_ticket (coordinator_t *self, operation_t *operation, const attempt_state_t *home,
-                        mint_reply_t *reply, uint64_t now_us, effects_t *effects);
+                        mint_reply_t *reply);
 
 /*  Takes the counts and the next ticket for the client. */
 void add_note (operation_t *operation, const attempt_state_t *home, mint_reply_t *reply);
@@ -39,11 +37,10 @@ void add_note (operation_t *operation, const attempt_state_t *home, mint_reply_t
 count_list_t add_read_counts (const coordinator_t *self, const operation_t *operation);
 
 /*  Replies `unknown` if the home was asked to count, and has become unreachable. */
-step_t add_fail_if_home_is_down (coordinator_t *self, operation_t *operation, effects_t *effects);
+step_t add_fail_if_home_is_down (coordinator_t *self, operation_t *operation);
 
 /*  The answer `ok`. */
-void add_answer (coordinator_t *self, operation_t *operation, size_t acks, uint64_t now_us,
-                 effects_t *effects);
+void add_answer (coordinator_t *self, operation_t *operation, size_t acks);
 
 /*  If the home has lost its slot, drops the ticket and returns true. Call it only if no home can
  *  have applied the increment. */

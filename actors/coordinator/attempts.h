@@ -18,14 +18,13 @@ const char *attempts_advice (const operation_t *operation);
 /*  Fills the operation's quorum with the slots of its partition, in the order in which to ask them.
  *  If fewer than `need` nodes are reachable, it ends the operation as `unavailable`.
  *  Fallbacks count unless the operation is strict. */
-step_t attempts_open (coordinator_t *self, operation_t *operation, effects_t *effects);
+step_t attempts_open (coordinator_t *self, operation_t *operation);
 
 /*  Sends a message to the replica of a node. Takes it. */
-void attempts_send (const coordinator_t *self, uint64_t node, message_t **message_p,
-                    effects_t *effects);
+void attempts_send (coordinator_t *self, uint64_t node, message_t **message_p);
 /*  Sends a message to the node of an attempt, and starts the attempt's time-out. Takes it. */
 void attempts_ask (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
-                   message_t **message_p, uint64_t now_us, effects_t *effects);
+                   message_t **message_p);
 /*  Starts the time-out like attempts_ask, but sends nothing: `relay` passes the message on. */
 void attempts_ask_through (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
                            const message_t *message, uint64_t relay);
@@ -34,8 +33,7 @@ void attempts_release (const coordinator_t *self, operation_t *operation);
 /*  A read has found a state of this size. Those yet to answer probably send the same. */
 void attempts_expect (coordinator_t *self, operation_t *operation, uint64_t bytes);
 /*  Restarts the time-out of an attempt whose node is alive. */
-void attempts_wait (const coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
-                    uint64_t now_us);
+void attempts_wait (const coordinator_t *self, operation_t *operation, attempt_state_t *attempt);
 
 /*  Whether an answer to the attempt is likely: its node is up and not suspected, it has not
  *  refused, and it has not missed several time-outs. */
@@ -45,7 +43,7 @@ bool attempts_counts_on (const coordinator_t *self, const attempt_state_t *attem
  *  operation reads or writes. `patience_ms`, unless NULL, gets how long the client waits from
  *  then. */
 stamp_t attempts_stamp (const coordinator_t *self, const operation_t *operation, uint64_t node,
-                        uint64_t now_us, uint32_t *patience_ms);
+                        uint32_t *patience_ms);
 
 /*  Fills in the deadline of a read or a vote, if the node is late. Other messages stay short. */
 void attempts_set_deadline (const coordinator_t *self, const operation_t *operation, uint64_t node,
@@ -56,7 +54,7 @@ message_t *attempts_read (const coordinator_t *self, const operation_t *operatio
                           const attempt_state_t *attempt);
 /*  Returns a new `replicate` of the key for `node`, with a stamp and without a fence. */
 message_t *attempts_replicate (const coordinator_t *self, const operation_t *operation,
-                               uint64_t node, uint8_t slot, bytes_t state, uint64_t now_us);
+                               uint64_t node, uint8_t slot, bytes_t state);
 /*  Replaces the message's state by the patch, if the receiver may have the patch's base. Only
  *  another owner may, and not one that was asked to mint, which changes its record. */
 void attempts_use_patch (const coordinator_t *self, attempt_state_t *attempt, bytes_t patch,
@@ -64,7 +62,7 @@ void attempts_use_patch (const coordinator_t *self, attempt_state_t *attempt, by
 
 /*  The attempt to which a reply about `slot` belongs, or NULL. */
 attempt_state_t *attempts_find (const coordinator_t *self, operation_t *operation,
-                                const message_t *message, uint8_t slot, uint64_t now_us);
+                                const message_t *message, uint8_t slot);
 
 /*  Learns the time of an answer, unless it has come by a bypass (bypass.h). */
 void attempts_learn (coordinator_t *self, const attempt_state_t *attempt, peer_health_kind_t kind,
@@ -74,14 +72,13 @@ void attempts_learn (coordinator_t *self, const attempt_state_t *attempt, peer_h
 void attempts_hear (coordinator_t *self, uint64_t node, uint64_t request);
 
 /*  Lets gossip probe a node that has left a request unanswered, unless it is this node. */
-void attempts_suspect (const coordinator_t *self, uint64_t node, effects_t *effects);
+void attempts_suspect (coordinator_t *self, uint64_t node);
 
 /*  Ends or prolongs the attempt's time-out, if that is due. Returns true if it has ended. The
  *  attempt is then late, and the miss counts against its node (peer_health.h). */
-bool attempts_time_out (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt,
-                        uint64_t now_us, effects_t *effects);
+bool attempts_time_out (coordinator_t *self, const operation_t *operation,
+                        attempt_state_t *attempt);
 /*  Calls attempts_time_out for all attempts of an operation. */
-void attempts_note_overdue (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                            effects_t *effects);
+void attempts_note_overdue (coordinator_t *self, operation_t *operation);
 
 #endif

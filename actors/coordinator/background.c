@@ -12,14 +12,14 @@
 #define MANY_HINTS 100u    /* a second: anti-entropy waits for such a delivery */
 #define SLICE_REPAIRS 256u /* a second */
 
-void background_init (coordinator_t *self, uint64_t now_us)
+void background_init (coordinator_t *self)
 {
     throttle_init (&self->throttle);
     self->allowance.slices = self->throttle.slices;
-    self->background_us = now_us + TICK_US;
+    self->background_us = self->now_us + TICK_US;
 }
 
-static void s_tell (const coordinator_t *self, effects_t *effects)
+static void s_tell (coordinator_t *self)
 {
     static const role_id_t roles[] = {ROLE_HANDOFF, ROLE_ANTIENTROPY, ROLE_GOSSIP};
     for (size_t i = 0; i < sizeof roles / sizeof *roles; i++) {
@@ -29,11 +29,11 @@ static void s_tell (const coordinator_t *self, effects_t *effects)
         message->allowance.backlog = self->paths.backlog_ticks > 0;
         message->allowance.yields = !self->allowance.anti_entropy_paused && self->delivers_backlog;
         message->allowance.anti_entropy_paused |= self->delivers_backlog;
-        effects_send_here (effects, roles[i], &message);
+        effects_send_here (EFFECTS (self), roles[i], &message);
     }
 }
 
-static void s_set_state (coordinator_t *self, const request_t *request, effects_t *effects)
+static void s_set_state (coordinator_t *self, const request_t *request)
 {
     const struct {
         const char *work;
@@ -46,25 +46,24 @@ static void s_set_state (coordinator_t *self, const request_t *request, effects_
         if (bytes_equal (request->admin.work, bytes_text (all[i].work)) ||
             bytes_equal (request->admin.work, bytes_text ("all")))
             *all[i].paused = pause;
-    effects_log (effects, LEVEL_NOTICE, "an operator has %s background work: %.*s",
+    effects_log (EFFECTS (self), LEVEL_NOTICE, "an operator has %s background work: %.*s",
                  pause ? "paused" : "resumed", (int) request->admin.work.size,
                  (const char *) request->admin.work.data);
 }
 
-void background_set (coordinator_t *self, operation_t *operation, const request_t *request,
-                     effects_t *effects)
+void background_set (coordinator_t *self, operation_t *operation, const request_t *request)
 {
     if (HAS_ADMIN (request, work))
-        s_set_state (self, request, effects);
+        s_set_state (self, request);
     if (HAS_ADMIN (request, rate)) {
         self->settings.repair_bytes = request->admin.rate;
-        effects_log (effects, LEVEL_NOTICE,
+        effects_log (EFFECTS (self), LEVEL_NOTICE,
                      "an operator has set repair/rate to %llu bytes a second",
                      (unsigned long long) request->admin.rate);
     }
-    s_tell (self, effects);
+    s_tell (self);
     error_reply_t done = {0}; /* nothing but the head that every reply has */
-    REPLY (self, operation, error_reply, &done, STATUS_OK, effects);
+    REPLY (self, operation, error_reply, &done, STATUS_OK);
 }
 
 /*  Whether this node did no background work in the last second, for itself or for another one. */
@@ -77,9 +76,9 @@ static bool s_idle (const coordinator_t *self)
 }
 
 /*  Whether clients may have waited for this coordinator or this replica in the last second. */
-static bool s_has_foreground (const coordinator_t *self, uint64_t now_us)
+static bool s_has_foreground (const coordinator_t *self)
 {
-    if (self->ring == NULL || now_us < self->joined_us + NEWS_US)
+    if (self->ring == NULL || self->now_us < self->joined_us + NEWS_US)
         return true;
     return self->unanswered > 0 || !self->has_new_stats ||
            self->store_stats.served != self->last_stats.served;
@@ -96,7 +95,7 @@ static uint32_t s_hint_slices (const coordinator_t *self, bool loaded)
 }
 
 /*  Starts the next second. Asks the replica for new store_stats, unless the node `rests`. */
-static void s_next_second (coordinator_t *self, bool rests, effects_t *effects)
+static void s_next_second (coordinator_t *self, bool rests)
 {
     self->exchanges = self->progress.exchanges;
     self->last_stats = self->store_stats;
@@ -104,18 +103,18 @@ static void s_next_second (coordinator_t *self, bool rests, effects_t *effects)
     if (rests && self->store_stats.hints == 0)
         return;
     message_t *message = message_new (MESSAGE_store_stats); /* of no operation */
-    effects_send_here (effects, ROLE_REPLICA, &message);
+    effects_send_here (EFFECTS (self), ROLE_REPLICA, &message);
 }
 
-void background_tick (coordinator_t *self, uint64_t now_us, effects_t *effects)
+void background_tick (coordinator_t *self)
 {
-    if (now_us < self->background_us)
+    if (self->now_us < self->background_us)
         return;
     self->background_us += TICK_US;
-    if (self->background_us <= now_us) /* the machine slept */
-        self->background_us = now_us + TICK_US;
+    if (self->background_us <= self->now_us) /* the machine slept */
+        self->background_us = self->now_us + TICK_US;
     bool idle = s_idle (self), loaded = self->throttle.arrived >= THROTTLE_LOAD_REQUESTS;
-    if (s_has_foreground (self, now_us))
+    if (s_has_foreground (self))
         throttle_arrived (&self->throttle);
     self->allowance.slices = throttle_tick (&self->throttle, idle);
     self->allowance.withheld = loaded ? throttle_withheld (&self->throttle, idle) : 0;
@@ -128,9 +127,9 @@ void background_tick (coordinator_t *self, uint64_t now_us, effects_t *effects)
         self->store_stats.hints_delivered >= self->last_stats.hints_delivered + MANY_HINTS;
     if (self->delivers_backlog)
         paths_note_backlog (self);
-    s_next_second (self, idle && !loaded, effects);
-    s_tell (self, effects);
-    paths_tick (self, effects);
+    s_next_second (self, idle && !loaded);
+    s_tell (self);
+    paths_tick (self);
     top_keys_tick (&self->top_keys);
 }
 
@@ -142,23 +141,23 @@ void background_progress (coordinator_t *self, message_t *message)
     memset (&message->repair_progress, 0, sizeof message->repair_progress);
 }
 
-void background_store_stats (coordinator_t *self, const store_stats_reply_t *stats, uint64_t now_us)
+void background_store_stats (coordinator_t *self, const store_stats_reply_t *stats)
 {
     self->store_stats = *stats;
-    self->store_stats_us = now_us;
+    self->store_stats_us = self->now_us;
     self->has_new_stats = true;
     lag_follow_hints (self);
 }
 
 /* ---- read repair ---- */
 
-bool background_take_repair (coordinator_t *self, uint64_t node, uint64_t now_us)
+bool background_take_repair (coordinator_t *self, uint64_t node)
 {
     uint64_t max = SLICE_REPAIRS * (uint64_t) self->allowance.slices; /* a second */
-    uint64_t more = (now_us - self->repair_budget_us) * max / 1000000;
+    uint64_t more = (self->now_us - self->repair_budget_us) * max / 1000000;
     if (more >= max || self->repair_budget + more > max) {
         self->repair_budget = max;
-        self->repair_budget_us = now_us;
+        self->repair_budget_us = self->now_us;
     } else if (more > 0) {
         self->repair_budget += more;
         self->repair_budget_us += more * 1000000 / max;
@@ -172,7 +171,7 @@ bool background_take_repair (coordinator_t *self, uint64_t node, uint64_t now_us
     return true;
 }
 
-void background_publish_repairs (coordinator_t *self, effects_t *effects)
+void background_publish_repairs (coordinator_t *self)
 {
     for (size_t i = 0; i < self->peer_health.count; i++) {
         peer_entry_t *peer = &self->peer_health.items[i];
@@ -185,6 +184,6 @@ void background_publish_repairs (coordinator_t *self, effects_t *effects)
         GIVE (repair_event, &event, peer, reply_node_name (self, peer->node));
         GIVE (repair_event, &event, keys, peer->repaired);
         peer->repaired = 0;
-        effects_publish (effects, "repair", &repair_event_schema, &event);
+        effects_publish (EFFECTS (self), "repair", &repair_event_schema, &event);
     }
 }

@@ -24,54 +24,52 @@ static uint64_t s_relay (const coordinator_t *self, const quorum_t *quorum)
     return relay;
 }
 
-static void s_send (const coordinator_t *self, const operation_t *operation,
-                    const attempt_state_t *owner, uint64_t relay, effects_t *effects)
+static void s_send (coordinator_t *self, const operation_t *operation, const attempt_state_t *owner,
+                    uint64_t relay)
 {
     message_t *inner;
     if (operation->op == OP_GET)
         inner = attempts_read (self, operation, owner);
     else {
-        inner = fanout_message (self, operation, owner->slot, relay, false, self->stepped_us);
+        inner = fanout_message (self, operation, owner->slot, relay, false);
         inner->replicate.bypass = true;
     }
     message_t *message = message_wrap (inner, operation->id, owner->slot, owner->node);
     message_destroy (&inner);
-    attempts_send (self, relay, &message, effects);
+    attempts_send (self, relay, &message);
 }
 
 /*  Starts the bypass to an owner. This node's own replica only gets the time of one. */
-static void s_begin (coordinator_t *self, const operation_t *operation, attempt_state_t *owner,
-                     uint64_t now_us, effects_t *effects)
+static void s_begin (coordinator_t *self, const operation_t *operation, attempt_state_t *owner)
 {
     owner->bypassed = true;
     if (owner->node != ring_self (self->ring)) {
         uint64_t relay = s_relay (self, &operation->quorum);
         if (relay == 0)
             return;
-        s_send (self, operation, owner, relay, effects);
+        s_send (self, operation, owner, relay);
         if (!owner->asked)
-            owner->asked_us = now_us;
+            owner->asked_us = self->now_us;
         owner->asked = true;
         owner->edition = operation->edition;
     }
     const peer_entry_t *peer = peer_health_find (&self->peer_health, owner->node);
-    if (peer != NULL && now_us < peer->silent_us)
+    if (peer != NULL && self->now_us < peer->silent_us)
         return;
     peer_health_kind_t kind = operation->op == OP_GET ? PEER_HEALTH_QUICK : PEER_HEALTH_FLUSH;
     owner->bypass_us =
-        now_us + BYPASS_US + peer_health_timeout (&self->peer_health, owner->node, kind, 0);
+        self->now_us + BYPASS_US + peer_health_timeout (&self->peer_health, owner->node, kind, 0);
 }
 
 /*  Ends the wait for a bypass that is overdue, or would end after `last_us`. */
-static void s_note_overdue (coordinator_t *self, attempt_state_t *owner, uint64_t last_us,
-                            uint64_t now_us)
+static void s_note_overdue (coordinator_t *self, attempt_state_t *owner, uint64_t last_us)
 {
-    if (owner->bypass_us == 0 || (now_us < owner->bypass_us && now_us < last_us))
+    if (owner->bypass_us == 0 || (self->now_us < owner->bypass_us && self->now_us < last_us))
         return;
     owner->bypass_us = 0;
     peer_entry_t *peer = peer_health_entry (&self->peer_health, owner->node);
     if (peer != NULL)
-        peer->silent_us = now_us + SILENT_US;
+        peer->silent_us = self->now_us + SILENT_US;
 }
 
 /*  Returns the owners that have answered, or may do so within a time-out, as a bit for each
@@ -102,23 +100,22 @@ static bool s_has_fallback (const quorum_t *quorum)
     return false;
 }
 
-bool bypass_wait_for_owners (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                             effects_t *effects)
+bool bypass_wait_for_owners (coordinator_t *self, operation_t *operation)
 {
     quorum_t *quorum = &operation->quorum;
     if (!s_has_fallback (quorum) || quorum_count (quorum, QUORUM_GOOD, true) >= operation->need)
         return false;
     uint64_t last_us = (operation->began_us + operation->deadline_us) / 2;
     for (size_t i = 0; i < quorum->count; i++)
-        s_note_overdue (self, &quorum->items[i], last_us, now_us);
-    if (now_us >= last_us || (operation->op != OP_GET && operation->write.state.size == 0))
+        s_note_overdue (self, &quorum->items[i], last_us);
+    if (self->now_us >= last_us || (operation->op != OP_GET && operation->write.state.size == 0))
         return false;
     uint32_t untried, expected = s_expected (quorum, &untried);
     if (quorum_count_set (quorum, expected) < operation->need &&
         quorum_count_set (quorum, expected | untried) >= operation->need) {
         for (size_t i = 0; i < quorum->count; i++)
             if (untried >> i & 1)
-                s_begin (self, operation, &quorum->items[i], now_us, effects);
+                s_begin (self, operation, &quorum->items[i]);
         expected = s_expected (quorum, &untried);
     }
     if (quorum_count_set (quorum, expected) < operation->need)
@@ -130,8 +127,7 @@ bool bypass_wait_for_owners (coordinator_t *self, operation_t *operation, uint64
     return true;
 }
 
-message_t *bypass_take (coordinator_t *self, operation_t *operation, const bypass_t *bypass,
-                        uint64_t now_us)
+message_t *bypass_take (coordinator_t *self, operation_t *operation, const bypass_t *bypass)
 {
     peer_entry_t *peer = peer_health_find (&self->peer_health, bypass->owner);
     if (peer != NULL && bypass->body.size > 0)
@@ -141,7 +137,7 @@ message_t *bypass_take (coordinator_t *self, operation_t *operation, const bypas
     if (owner == NULL || !owner->bypassed)
         return NULL;
     owner->bypass_us = 0;
-    operation_wake (operation, now_us); /* A reply that does not count also ends the wait. */
+    operation_wake (operation, self->now_us); /* A reply that does not count also ends the wait. */
     message_t *reply = message_unwrap (bypass, operation->op == OP_GET ? MESSAGE_read_reply
                                                                        : MESSAGE_replicate_reply);
     if (reply != NULL)

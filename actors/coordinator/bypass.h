@@ -17,12 +17,10 @@
 
 /*  Call when a get or a minted write has its quorum. Returns true if the reply must wait for
  *  owners. The operation then gets a reply or a tick when that may have changed. */
-bool bypass_wait_for_owners (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                             effects_t *effects);
+bool bypass_wait_for_owners (coordinator_t *self, operation_t *operation);
 
 /*  Takes the answer to a bypass. `operation` is NULL if it is over. Returns the owner's reply,
  *  which the caller owns, or NULL if there is none for the operation. */
-message_t *bypass_take (coordinator_t *self, operation_t *operation, const bypass_t *bypass,
-                        uint64_t now_us);
+message_t *bypass_take (coordinator_t *self, operation_t *operation, const bypass_t *bypass);
 
 #endif

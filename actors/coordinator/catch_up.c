@@ -94,7 +94,7 @@ bool catch_up_take (coordinator_t *self, operation_t *operation, const read_repl
             informant = &search->informants[i];
     if (informant == NULL || informant->result != RESULT_PENDING || operation->answered)
         return false;
-    operation_wake (operation, self->stepped_us);
+    operation_wake (operation, self->now_us);
     bool starved = operation->out_of_room;
     bool usable = (QUORUM_RESULT (reply->result) & QUORUM_READ) &&
                   memory_budget_request (self, operation, reply->state.size);
@@ -132,19 +132,18 @@ void catch_up_end (coordinator_t *self, operation_t *operation)
 
 /*  A ready owner is asked for its slot, and any other node as a fallback. The record of an owner
  *  that is not ready may be from an older copy, so that owner shows only its hint. */
-static void s_send (coordinator_t *self, const operation_t *operation, informant_t *informant,
-                    effects_t *effects)
+static void s_send (coordinator_t *self, const operation_t *operation, informant_t *informant)
 {
     int own = ring_slot_of (self->ring, operation->partition, informant->node);
     if (informant->asked_us == 0) {
-        informant->asked_us = self->stepped_us;
+        informant->asked_us = self->now_us;
         informant->request = operation_id_at (operation, ++self->generation);
         informant->is_owner =
             own >= 0 &&
             (informant->holds == 0 || s_row (self, operation, (unsigned) own)->phase == SLOT_READY);
         informant->slot = (uint8_t) (informant->is_owner ? own : __builtin_ctz (informant->holds));
     }
-    informant->sent_us = self->stepped_us;
+    informant->sent_us = self->now_us;
     message_t *message = message_new (MESSAGE_read);
     message->read = (read_t){.request = informant->request,
                              .slot = informant->slot,
@@ -152,38 +151,37 @@ static void s_send (coordinator_t *self, const operation_t *operation, informant
                              .whole = informant->is_owner || own < 0,
                              .bulk = operation->op == OP_GET && operation->get.whole,
                              .key = bytes_copy (operation->key.data, operation->key.size)};
-    attempts_send (self, informant->node, &message, effects);
+    attempts_send (self, informant->node, &message);
 }
 
 /*  Reads an owner or a holder, unless that is done or under way. */
 static informant_state_t s_read (coordinator_t *self, operation_t *operation, uint64_t node,
-                                 bool again, effects_t *effects)
+                                 bool again)
 {
     catch_up_t *search = operation->catch_up;
     informant_t *informant = s_informant (search, node, again);
-    uint64_t now_us = self->stepped_us;
     if (informant->result != RESULT_PENDING)
         return informant->result == RESULT_FOUND ? INFORMANT_ANSWERED : INFORMANT_FAILED;
-    if (now_us >= search->until_us || ring_member (self->ring, node) == NULL)
+    if (self->now_us >= search->until_us || ring_member (self->ring, node) == NULL)
         return INFORMANT_FAILED;
     if (!paths_serves (self, node))
-        return warmup_is_awaited (self, node, now_us) ? INFORMANT_LATE : INFORMANT_FAILED;
+        return warmup_is_awaited (self, node) ? INFORMANT_LATE : INFORMANT_FAILED;
     if (informant->asked_us == 0 ||
-        (now_us >= informant->sent_us + AGAIN_US &&
-         pings_confirm_loss (self, node, informant->request, informant->sent_us, effects)))
-        s_send (self, operation, informant, effects);
-    bool late = now_us >= informant->asked_us + search->patience_us ||
+        (self->now_us >= informant->sent_us + AGAIN_US &&
+         pings_confirm_loss (self, node, informant->request, informant->sent_us)))
+        s_send (self, operation, informant);
+    bool late = self->now_us >= informant->asked_us + search->patience_us ||
                 peer_health_suspects (&self->peer_health, node);
     return late ? INFORMANT_LATE : INFORMANT_AWAITED;
 }
 
 static informant_state_t s_read_owners (coordinator_t *self, operation_t *operation, unsigned slots,
-                                        bool again, effects_t *effects)
+                                        bool again)
 {
     informant_state_t state = INFORMANT_ANSWERED;
     for (; slots != 0; slots &= slots - 1) {
         uint64_t owner = s_row (self, operation, (unsigned) __builtin_ctz (slots))->owner;
-        state = s_both (state, s_read (self, operation, owner, again, effects));
+        state = s_both (state, s_read (self, operation, owner, again));
     }
     return state;
 }
@@ -209,33 +207,29 @@ static uint32_t s_region_of (const coordinator_t *self, uint64_t node)
 }
 
 /*  Reads the owners of these remote slots, which stand in for outboxes. */
-static informant_state_t s_read_remote (coordinator_t *self, operation_t *operation, unsigned slots,
-                                        effects_t *effects)
+static informant_state_t s_read_remote (coordinator_t *self, operation_t *operation, unsigned slots)
 {
     if (operation->catch_up->current & slots)
         return INFORMANT_ANSWERED;
-    return s_both (INFORMANT_FAILED, s_read_owners (self, operation, slots, false, effects));
+    return s_both (INFORMANT_FAILED, s_read_owners (self, operation, slots, false));
 }
 
 /*  Reads the holders of one slot's hints. */
-static informant_state_t s_read_holders (coordinator_t *self, operation_t *operation, unsigned slot,
-                                         effects_t *effects)
+static informant_state_t s_read_holders (coordinator_t *self, operation_t *operation, unsigned slot)
 {
     const catch_up_t *search = operation->catch_up;
     if (search->too_many_holders >> slot & 1)
-        return s_both (INFORMANT_FAILED,
-                       s_read_remote (self, operation, operation->quorum.remote, effects));
+        return s_both (INFORMANT_FAILED, s_read_remote (self, operation, operation->quorum.remote));
     informant_state_t all = INFORMANT_ANSWERED;
     for (size_t i = 0; i < search->count; i++) {
         if (!(search->informants[i].holds >> slot & 1))
             continue;
         uint32_t region = s_region_of (self, search->informants[i].node);
-        informant_state_t state =
-            s_read (self, operation, search->informants[i].node, false, effects);
+        informant_state_t state = s_read (self, operation, search->informants[i].node, false);
         if ((state == INFORMANT_FAILED || state == INFORMANT_LATE) &&
             region != s_row (self, operation, slot)->region) {
             informant_state_t owners =
-                s_read_remote (self, operation, s_rule (self, operation, region).slots, effects);
+                s_read_remote (self, operation, s_rule (self, operation, region).slots);
             state = owners == INFORMANT_ANSWERED ? owners : s_both (state, owners);
         }
         all = s_both (all, state);
@@ -266,27 +260,27 @@ static bool s_may_miss (const coordinator_t *self, const operation_t *operation,
 typedef enum { SEARCH_COMPLETE, SEARCH_AWAITED, SEARCH_INCOMPLETE } search_state_t;
 
 static search_state_t s_search (coordinator_t *self, operation_t *operation,
-                                const searched_region_t *region, effects_t *effects)
+                                const searched_region_t *region)
 {
     const catch_up_t *search = operation->catch_up;
     if (region->answered == 0 ||
         (((region->answered & ~search->behind) | search->current) & region->rule.slots))
         return SEARCH_COMPLETE;
     informant_state_t state =
-        s_read_owners (self, operation, region->rule.slots & ~region->answered, false, effects);
+        s_read_owners (self, operation, region->rule.slots & ~region->answered, false);
     if (state == INFORMANT_AWAITED)
         return SEARCH_AWAITED;
     bool covered = false; /* All holders of one owner have answered. */
     for (unsigned left = s_heard (search, region); left != 0 && !covered; left &= left - 1) {
         informant_state_t holders =
-            s_read_holders (self, operation, (unsigned) __builtin_ctz (left), effects);
+            s_read_holders (self, operation, (unsigned) __builtin_ctz (left));
         covered = holders == INFORMANT_ANSWERED;
         state = s_both (state, holders);
     }
     bool misses = !covered && s_may_miss (self, operation, region);
     if (!covered && (state == INFORMANT_AWAITED || (state == INFORMANT_LATE && misses)))
         return SEARCH_AWAITED;
-    state = s_read_owners (self, operation, s_heard (search, region), true, effects);
+    state = s_read_owners (self, operation, s_heard (search, region), true);
     if (state >= INFORMANT_LATE)
         return SEARCH_AWAITED;
     return misses || state == INFORMANT_FAILED ? SEARCH_INCOMPLETE : SEARCH_COMPLETE;
@@ -295,19 +289,18 @@ static search_state_t s_search (coordinator_t *self, operation_t *operation,
 /*  A request whose earlier vote has waited in vain does not wait as long again. */
 static void s_set_times (const coordinator_t *self, operation_t *operation)
 {
-    uint64_t now_us = self->stepped_us;
-    uint64_t left_us = operation->deadline_us > now_us ? operation->deadline_us - now_us : 0;
+    uint64_t left_us =
+        operation->deadline_us > self->now_us ? operation->deadline_us - self->now_us : 0;
     bool reads = operation->handler->only_reads;
     uint64_t time_us = left_us / 4 *
                        (reads                    ? READ_QUARTERS
                         : operation->catching_up ? 1
                                                  : WRITE_QUARTERS);
-    operation->catch_up->until_us = now_us + time_us;
+    operation->catch_up->until_us = self->now_us + time_us;
     operation->catch_up->patience_us = time_us / LATE_SHARE;
 }
 
-bool catch_up_search (coordinator_t *self, operation_t *operation, unsigned answered,
-                      effects_t *effects)
+bool catch_up_search (coordinator_t *self, operation_t *operation, unsigned answered)
 {
     const catch_up_t *search = operation->catch_up;
     if (search != NULL && search->until_us == 0)
@@ -323,12 +316,12 @@ bool catch_up_search (coordinator_t *self, operation_t *operation, unsigned answ
         region.rule = s_rule (self, operation, region.id);
         region.answered = answered & region.rule.slots;
         answered &= ~region.answered;
-        search_state_t state = s_search (self, operation, &region, effects);
+        search_state_t state = s_search (self, operation, &region);
         waits |= state == SEARCH_AWAITED;
         operation->catching_up |= state == SEARCH_INCOMPLETE;
     }
     if (waits) {
-        operation_wake (operation, self->stepped_us + AGAIN_US);
+        operation_wake (operation, self->now_us + AGAIN_US);
         operation_wake (operation, search->until_us);
     }
     return waits;

@@ -25,8 +25,7 @@ void catch_up_note (const coordinator_t *self, operation_t *operation, uint8_t s
 /*  Call it when the operation has its quorum. `answered` has a bit for each slot whose owner has
  *  answered. Returns true if the operation must wait; it then gets a tick. Otherwise `catching_up`
  *  of the operation says whether it may lack an answered write. */
-bool catch_up_search (coordinator_t *self, operation_t *operation, unsigned answered,
-                      effects_t *effects);
+bool catch_up_search (coordinator_t *self, operation_t *operation, unsigned answered);
 
 /*  Each read of an informant has an id of its own, with the operation's place in the table. Takes a
  *  read_reply for that place, and returns false if it is from no informant. */

@@ -18,12 +18,12 @@ static bool s_is_empty (const unanswered_t *link, uint64_t now_us)
     return link->crossed == link->last.end || now_us >= link->last.sent_us + LOST_US;
 }
 
-static bool s_is_clear (const coordinator_t *self, uint64_t node, uint64_t now_us)
+static bool s_is_clear (const coordinator_t *self, uint64_t node)
 {
     const peer_entry_t *peer = peer_health_find (&self->peer_health, node);
-    if (peer == NULL || s_is_empty (&peer->link, now_us))
+    if (peer == NULL || s_is_empty (&peer->link, self->now_us))
         return true;
-    return now_us < peer->link.watched.sent_us + QUEUED_US &&
+    return self->now_us < peer->link.watched.sent_us + QUEUED_US &&
            peer->link.last.end - peer->link.crossed < QUEUED_BYTES;
 }
 
@@ -89,18 +89,18 @@ static bool s_needs_room (const coordinator_t *self)
 }
 
 bool cross_region_is_behind (const coordinator_t *self, const operation_t *operation,
-                             const attempt_state_t *attempt, uint64_t now_us)
+                             const attempt_state_t *attempt)
 {
     return operation->handler->spares_loaded && attempt->relay == 0 &&
            attempt->result == RESULT_PENDING && !attempt->late &&
-           now_us <
+           self->now_us <
                (operation->answered ? operation->began_us + WAIT_US : operation->deadline_us) &&
            !s_needs_room (self) &&
            pings_show_loaded (self, operation, attempt,
-                              overload_lasts (&self->overload, self->stepped_us));
+                              overload_lasts (&self->overload, self->now_us));
 }
 
-bool cross_region_give_up (coordinator_t *self, operation_t *operation, uint64_t now_us)
+bool cross_region_give_up (coordinator_t *self, operation_t *operation)
 {
     bool any = false;
     for (size_t i = 0; i < operation->quorum.count; i++) {
@@ -111,7 +111,7 @@ bool cross_region_give_up (coordinator_t *self, operation_t *operation, uint64_t
         bool vain =
             s_was_sent (attempt)
                 ? attempt->due_us == UINT64_MAX || attempt->status != STATUS_OK
-                : !s_is_clear (self, attempt->node, now_us) ||
+                : !s_is_clear (self, attempt->node) ||
                       (remote && (ring_refuses (self->ring, attempt->node) & REFUSES_WRITES));
         if (vain || (remote && operation->answered && s_needs_room (self))) {
             attempt->result = RESULT_DOWN;
@@ -133,7 +133,7 @@ void cross_region_note_restart (coordinator_t *self, uint64_t node)
                 !s_is_spare (self, operation, attempt))
                 continue;
             attempt->result = RESULT_DOWN;
-            operation_wake (operation, self->stepped_us);
+            operation_wake (operation, self->now_us);
             if (operation->due_us < self->next_due_us)
                 self->next_due_us = operation->due_us;
         }
@@ -141,41 +141,41 @@ void cross_region_note_restart (coordinator_t *self, uint64_t node)
 }
 
 bool cross_region_defers (const coordinator_t *self, const operation_t *operation,
-                          const attempt_state_t *attempt, uint64_t now_us)
+                          const attempt_state_t *attempt)
 {
     const quorum_t *quorum = &operation->quorum;
     if (attempt->asked || operation->answered || quorum->parts_count > 0 ||
-        s_is_clear (self, attempt->node, now_us) || !ring_is_distant (self->ring, attempt->node))
+        s_is_clear (self, attempt->node) || !ring_is_distant (self->ring, attempt->node))
         return false;
     size_t others = 0;
     for (const attempt_state_t *other = quorum->items; other < quorum->items + quorum->count;
          other++)
         others +=
             !other->hint && quorum_counts (quorum, other->slot) &&
-            (other->result == RESULT_STORED || (other->result == RESULT_PENDING && !other->late &&
-                                                s_is_clear (self, other->node, now_us)));
+            (other->result == RESULT_STORED ||
+             (other->result == RESULT_PENDING && !other->late && s_is_clear (self, other->node)));
     return others >= (size_t) operation->need + operation->extra;
 }
 
 uint64_t cross_region_wait_us (const coordinator_t *self, const operation_t *operation,
-                               const attempt_state_t *attempt, uint64_t now_us)
+                               const attempt_state_t *attempt)
 {
     bool waits = s_was_sent (attempt) && s_is_spare (self, operation, attempt) &&
-                 now_us < operation->began_us + WAIT_US && !s_needs_room (self);
-    return waits ? now_us + LOOK_US : 0;
+                 self->now_us < operation->began_us + WAIT_US && !s_needs_room (self);
+    return waits ? self->now_us + LOOK_US : 0;
 }
 
 /* ---- an operation ---- */
 
-bool cross_region_prolong (const coordinator_t *self, operation_t *operation, uint64_t now_us)
+bool cross_region_prolong (const coordinator_t *self, operation_t *operation)
 {
     uint64_t end_us = operation->began_us + WAIT_US + HINT_US;
-    if (!operation->answered || now_us >= end_us || s_needs_room (self))
+    if (!operation->answered || self->now_us >= end_us || s_needs_room (self))
         return false;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         const attempt_state_t *attempt = &operation->quorum.items[i];
         if (((s_was_sent (attempt) && ring_is_distant (self->ring, attempt->node)) ||
-             cross_region_is_behind (self, operation, attempt, now_us)) &&
+             cross_region_is_behind (self, operation, attempt)) &&
             !quorum_has (&operation->quorum, attempt->slot, QUORUM_STORED)) {
             operation_wake (operation, end_us);
             return true;

@@ -16,14 +16,14 @@
 
 /*  Sets RESULT_DOWN for each distant owner that should get the state from a hint instead. Returns
  *  true if there was one. */
-bool cross_region_give_up (coordinator_t *self, operation_t *operation, uint64_t now_us);
+bool cross_region_give_up (coordinator_t *self, operation_t *operation);
 /*  Call it when `node` has a new process. The states that were on their way to the old one become
  *  hints at once, so that the new one learns what it lacks (catch_up.h). */
 void cross_region_note_restart (coordinator_t *self, uint64_t node);
 /*  Returns true if the state should not go to this owner yet, because its link is not clear and the
  *  other owners can make the quorum. */
 bool cross_region_defers (const coordinator_t *self, const operation_t *operation,
-                          const attempt_state_t *attempt, uint64_t now_us);
+                          const attempt_state_t *attempt);
 
 /*  Records that the attempt's message was sent. `bytes` is the size of the states in that message
  *  and in its expected answer. */
@@ -35,14 +35,14 @@ void cross_region_hear (unanswered_t *link, uint64_t request);
 /*  Returns when to check the attempt again, if its state may still be crossing the link and no
  *  client waits for it. Otherwise returns 0. */
 uint64_t cross_region_wait_us (const coordinator_t *self, const operation_t *operation,
-                               const attempt_state_t *attempt, uint64_t now_us);
+                               const attempt_state_t *attempt);
 /*  Returns true if a write should wait on for an owner of any distance, because it is behind other
  *  bytes there (pings_show_loaded). Once it is answered, it waits as long as for a link. */
 bool cross_region_is_behind (const coordinator_t *self, const operation_t *operation,
-                             const attempt_state_t *attempt, uint64_t now_us);
+                             const attempt_state_t *attempt);
 /*  Lets an answered write outlive its deadline if a distant or loaded owner has not stored the
  *  state yet, and no hint for that owner has. Returns true if it has set that later tick. */
-bool cross_region_prolong (const coordinator_t *self, operation_t *operation, uint64_t now_us);
+bool cross_region_prolong (const coordinator_t *self, operation_t *operation);
 
 /*  Returns a bit for each remote slot whose outbox entry has one of `results` (QUORUM_RESULT). */
 unsigned cross_region_outbox (const coordinator_t *self, const operation_t *operation,

@@ -8,8 +8,7 @@
 
 /* ---- to gossip ---- */
 
-step_t delegate_change (operation_t *operation, const request_t *request, uint64_t now_us,
-                        effects_t *effects)
+step_t delegate_change (coordinator_t *self, operation_t *operation, const request_t *request)
 {
     message_t *message = message_new (MESSAGE_admin);
     admin_t *admin = &message->admin;
@@ -19,8 +18,8 @@ step_t delegate_change (operation_t *operation, const request_t *request, uint64
     codec_copy (&admin_schema, &factor, admin);
     admin->request = operation->id;
     admin->op = (uint8_t) operation->op;
-    if (operation->deadline_us > now_us)
-        admin->patience_ms = (uint32_t) ((operation->deadline_us - now_us) / 1000);
+    if (operation->deadline_us > self->now_us)
+        admin->patience_ms = (uint32_t) ((operation->deadline_us - self->now_us) / 1000);
     if (HAS_ADMIN (request, seed))
         admin->seed = bytes_copy (request->admin.seed.data, request->admin.seed.size);
     admin->merge = HAS (request, request, merge) && request->merge;
@@ -30,37 +29,34 @@ step_t delegate_change (operation_t *operation, const request_t *request, uint64
     admin->replicated = HAS_ADMIN (request, replicated) && request->admin.replicated;
     if (HAS_ADMIN (request, node))
         admin->node = bytes_copy (request->admin.node.data, request->admin.node.size);
-    effects_send_here (effects, ROLE_GOSSIP, &message);
+    effects_send_here (EFFECTS (self), ROLE_GOSSIP, &message);
     return STEP_CONTINUE;
 }
 
-step_t delegate_change_reply (coordinator_t *self, operation_t *operation, message_t *message,
-                              uint64_t now_us, effects_t *effects)
+step_t delegate_change_reply (coordinator_t *self, operation_t *operation, message_t *message)
 {
-    (void) now_us;
     const admin_reply_t *reply = &message->admin_reply;
     if (reply->status == STATUS_OK) {
         user_reply_t done = {0}; /* Other ops fill only the head, which all replies share. */
         if (reply->users.size > 0)
             codec_decode (&user_reply_schema, reply->users, &done, NULL);
-        REPLY (self, operation, user_reply, &done, STATUS_OK, effects);
+        REPLY (self, operation, user_reply, &done, STATUS_OK);
         codec_clear (&user_reply_schema, &done);
     } else if (reply->reason != REASON_NONE)
-        reply_failure_for (self, operation, effects, (reason_t) reply->reason, "%.*s",
+        reply_failure_for (self, operation, (reason_t) reply->reason, "%.*s",
                            (int) reply->message.size, (const char *) reply->message.data);
     else
-        reply_failure (self, operation, effects, (status_t) reply->status, "%.*s",
-                       (int) reply->message.size, (const char *) reply->message.data);
+        reply_failure (self, operation, (status_t) reply->status, "%.*s", (int) reply->message.size,
+                       (const char *) reply->message.data);
     return STEP_DONE;
 }
 
-step_t delegate_change_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                             effects_t *effects)
+step_t delegate_change_tick (coordinator_t *self, operation_t *operation)
 {
-    if (now_us < operation->deadline_us)
+    if (self->now_us < operation->deadline_us)
         return STEP_CONTINUE;
     return reply_failure (
-        self, operation, effects, STATUS_TIMEOUT,
+        self, operation, STATUS_TIMEOUT,
         "the change is not recorded yet, but is in progress; `status` shows when it is "
         "done, and it is safe to ask again");
 }
@@ -73,7 +69,7 @@ bool delegate_handles (op_t op)
            op == OP_CHANGES;
 }
 
-step_t delegate_send (operation_t *operation, const request_t *request, effects_t *effects)
+step_t delegate_send (coordinator_t *self, operation_t *operation, const request_t *request)
 {
     message_t *message = message_new (MESSAGE_delegated);
     delegated_t *delegated = &message->delegated;
@@ -96,7 +92,7 @@ step_t delegate_send (operation_t *operation, const request_t *request, effects_
     role_id_t role = operation->op == OP_BACKUP   ? ROLE_CHECKPOINTER
                      : operation->op == OP_EVENTS ? ROLE_MONITOR
                                                   : ROLE_REPLICA;
-    effects_send_here (effects, role, &message);
+    effects_send_here (EFFECTS (self), role, &message);
     return STEP_CONTINUE;
 }
 
@@ -118,18 +114,16 @@ static void s_drop_foreign (const operation_t *operation, delegated_reply_t *rep
     reply->keys.count = reply->digests.count = reply->unchanged.size = kept;
 }
 
-step_t delegate_take_reply (coordinator_t *self, operation_t *operation, message_t *message,
-                            uint64_t now_us, effects_t *effects)
+step_t delegate_take_reply (coordinator_t *self, operation_t *operation, message_t *message)
 {
-    (void) now_us;
     delegated_reply_t *reply = &message->delegated_reply;
     if (reply->status != STATUS_OK)
-        return reply_failure (self, operation, effects, (status_t) reply->status, "%.*s",
+        return reply_failure (self, operation, (status_t) reply->status, "%.*s",
                               (int) reply->message.size, (const char *) reply->message.data);
     if (operation->op == OP_BACKUP) {
         backup_reply_t backup_reply = {0};
         GIVE (backup_reply, &backup_reply, bytes, reply->bytes);
-        REPLY (self, operation, backup_reply, &backup_reply, STATUS_OK, effects);
+        REPLY (self, operation, backup_reply, &backup_reply, STATUS_OK);
         return STEP_DONE;
     }
     if (operation->op == OP_COMPACT) {
@@ -141,7 +135,7 @@ step_t delegate_take_reply (coordinator_t *self, operation_t *operation, message
             GIVE (compact_reply, &compacted, note, bytes_lend (reply->message));
             GIVE (compact_reply, &compacted, compressed, reply->compressed);
         }
-        REPLY (self, operation, compact_reply, &compacted, STATUS_OK, effects);
+        REPLY (self, operation, compact_reply, &compacted, STATUS_OK);
         return STEP_DONE;
     }
     if (operation->op == OP_SCRUB) {
@@ -149,7 +143,7 @@ step_t delegate_take_reply (coordinator_t *self, operation_t *operation, message
         GIVE (scrub_reply, &scrubbed, percent, reply->percent);
         GIVE (scrub_reply, &scrubbed, bytes, reply->bytes);
         GIVE (scrub_reply, &scrubbed, mended, reply->mended);
-        REPLY (self, operation, scrub_reply, &scrubbed, STATUS_OK, effects);
+        REPLY (self, operation, scrub_reply, &scrubbed, STATUS_OK);
         return STEP_DONE;
     }
     if (operation->op == OP_CHANGES) {
@@ -164,21 +158,20 @@ step_t delegate_take_reply (coordinator_t *self, operation_t *operation, message
         GIVE (changes_reply, &page, unchanged, bytes_lend (reply->unchanged));
         if (operation->user != NULL)
             GIVE (changes_reply, &page, filtered, true);
-        REPLY (self, operation, changes_reply, &page, STATUS_OK, effects);
+        REPLY (self, operation, changes_reply, &page, STATUS_OK);
         return STEP_DONE;
     }
     events_reply_t events_reply = {0};
     GIVE (events_reply, &events_reply, events, bytes_lend (reply->events));
-    REPLY (self, operation, events_reply, &events_reply, STATUS_OK, effects);
+    REPLY (self, operation, events_reply, &events_reply, STATUS_OK);
     return STEP_DONE;
 }
 
-step_t delegate_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                      effects_t *effects)
+step_t delegate_tick (coordinator_t *self, operation_t *operation)
 {
-    if (now_us < operation->deadline_us)
+    if (self->now_us < operation->deadline_us)
         return STEP_CONTINUE;
-    return reply_failure (self, operation, effects, STATUS_TIMEOUT,
+    return reply_failure (self, operation, STATUS_TIMEOUT,
                           operation->op == OP_BACKUP
                               ? "the backup is not finished yet, but continues; "
                                 "ask again with the same `folder` to get its result"

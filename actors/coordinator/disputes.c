@@ -60,7 +60,7 @@ static uint64_t s_max (uint64_t a, uint64_t b)
 static disputes_t *s_new (const coordinator_t *self, const operation_t *operation)
 {
     disputes_t *disputes = memory_new (1, sizeof *disputes);
-    disputes->began_us = self->stepped_us;
+    disputes->began_us = self->now_us;
     disputes->edition = operation->edition;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         const attempt_state_t *owner = &operation->quorum.items[i];
@@ -118,8 +118,7 @@ void disputes_clear (operation_t *operation)
 
 /* ---- reading ---- */
 
-static void s_read (coordinator_t *self, operation_t *operation, size_t item, size_t place,
-                    effects_t *effects)
+static void s_read (coordinator_t *self, operation_t *operation, size_t item, size_t place)
 {
     disputes_t *disputes = operation->keys.disputes;
     hearing_t *hearing = &disputes->hearings[item % WINDOW_MAX];
@@ -131,12 +130,12 @@ static void s_read (coordinator_t *self, operation_t *operation, size_t item, si
                              .whole = true,
                              .key = bytes_copy (key.data, key.size)};
     fence_fill (self, operation, &message->read.versions);
-    hearing->sent_us[place] = self->stepped_us;
-    attempts_send (self, owner->node, &message, effects);
+    hearing->sent_us[place] = self->now_us;
+    attempts_send (self, owner->node, &message);
 }
 
 /*  Begins the hearings for which the window has room. */
-static void s_open (coordinator_t *self, operation_t *operation, effects_t *effects)
+static void s_open (coordinator_t *self, operation_t *operation)
 {
     disputes_t *disputes = operation->keys.disputes;
     size_t window = s_min (WINDOW_MIN + disputes->decided, WINDOW_MAX);
@@ -146,25 +145,25 @@ static void s_open (coordinator_t *self, operation_t *operation, effects_t *effe
         unsigned owners = disputes->paged | disputes->spares;
         disputes->hearings[disputes->asked % WINDOW_MAX] =
             (hearing_t){.request = operation_id_at (operation, ++self->generation),
-                        .asked_us = self->stepped_us,
+                        .asked_us = self->now_us,
                         .awaited = owners};
         for (size_t place = 0; place < operation->quorum.count; place++)
             if (owners >> place & 1)
-                s_read (self, operation, disputes->asked, place, effects);
+                s_read (self, operation, disputes->asked, place);
     }
 }
 
-static void s_repeat_lost (coordinator_t *self, operation_t *operation, effects_t *effects)
+static void s_repeat_lost (coordinator_t *self, operation_t *operation)
 {
     const disputes_t *disputes = operation->keys.disputes;
     for (size_t item = disputes->decided; item < disputes->asked; item++) {
         const hearing_t *hearing = &disputes->hearings[item % WINDOW_MAX];
         for (size_t place = 0; place < operation->quorum.count; place++)
             if (((hearing->awaited & disputes->paged) >> place & 1) &&
-                self->stepped_us >= hearing->sent_us[place] + AGAIN_US &&
+                self->now_us >= hearing->sent_us[place] + AGAIN_US &&
                 pings_confirm_loss (self, operation->quorum.items[place].node, hearing->request,
-                                    hearing->sent_us[place], effects))
-                s_read (self, operation, item, place, effects);
+                                    hearing->sent_us[place]))
+                s_read (self, operation, item, place);
     }
 }
 
@@ -182,7 +181,7 @@ bool disputes_take (coordinator_t *self, operation_t *operation, const message_t
             hearing = &disputes->hearings[i];
     if (hearing == NULL || !(hearing->awaited >> place & 1))
         return false;
-    operation_wake (operation, self->stepped_us);
+    operation_wake (operation, self->now_us);
     bool answered = (QUORUM_RESULT (reply->result) & QUORUM_READ) &&
                     fence_counts (operation, &operation->quorum.items[place], reply->version);
     if (!answered && reply->status != STATUS_INTERNAL) {
@@ -238,7 +237,7 @@ static bool s_wait_for_spare (const coordinator_t *self, operation_t *operation,
         uint64_t timeout_us = peer_health_timeout (
             &self->peer_health, operation->quorum.items[place].node, PEER_HEALTH_QUICK, AGAIN_US);
         uint64_t due_us = hearing->asked_us + s_min (s_max (timeout_us, AGAIN_US), max_us);
-        if (self->stepped_us < due_us)
+        if (self->now_us < due_us)
             operation_wake (operation, due_us);
         else
             disputes->spares &= ~(1u << place);
@@ -269,7 +268,7 @@ static unsigned s_failed (const coordinator_t *self, const operation_t *operatio
     const hearing_t *first = &disputes->hearings[disputes->decided % WINDOW_MAX];
     uint64_t stall_us = (operation->deadline_us - operation->began_us) / STALL_SHARE;
     unsigned failed = disputes->refused;
-    if ((disputes->spares & ~first->awaited) != 0 && self->stepped_us >= first->asked_us + stall_us)
+    if ((disputes->spares & ~first->awaited) != 0 && self->now_us >= first->asked_us + stall_us)
         failed |= first->awaited;
     for (size_t place = 0; place < operation->quorum.count; place++)
         if (!ring_reachable (self->ring, operation->quorum.items[place].node))
@@ -277,8 +276,7 @@ static unsigned s_failed (const coordinator_t *self, const operation_t *operatio
     return failed & disputes->paged;
 }
 
-bool disputes_advance (coordinator_t *self, operation_t *operation, unsigned *failed,
-                       effects_t *effects)
+bool disputes_advance (coordinator_t *self, operation_t *operation, unsigned *failed)
 {
     const disputes_t *disputes = operation->keys.disputes;
     s_decide (self, operation);
@@ -287,12 +285,12 @@ bool disputes_advance (coordinator_t *self, operation_t *operation, unsigned *fa
     uint64_t until_us =
         s_min (disputes->began_us + PAGE_US, (disputes->began_us + operation->deadline_us) / 2);
     bool has_begun = disputes->items[disputes->decided].index > 0;
-    if (has_begun && self->stepped_us >= until_us)
+    if (has_begun && self->now_us >= until_us)
         return true;
-    s_open (self, operation, effects);
-    s_repeat_lost (self, operation, effects);
+    s_open (self, operation);
+    s_repeat_lost (self, operation);
     *failed = s_failed (self, operation);
-    operation_wake (operation, self->stepped_us + AGAIN_US);
+    operation_wake (operation, self->now_us + AGAIN_US);
     if (has_begun)
         operation_wake (operation, until_us);
     return false;

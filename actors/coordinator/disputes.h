@@ -26,8 +26,7 @@ bool disputes_are_current (const operation_t *operation);
 /*  Decides what it can, and sends further reads. Returns true if the page can be sent. Otherwise
  *  the operation gets a tick, and `failed` gets a bit for each place in the quorum whose owner has
  *  sent a page, and does not answer the reads. */
-bool disputes_advance (coordinator_t *self, operation_t *operation, unsigned *failed,
-                       effects_t *effects);
+bool disputes_advance (coordinator_t *self, operation_t *operation, unsigned *failed);
 
 /*  The reads of each key have an id of their own, with the operation's place in the table. Takes a
  *  read_reply for that place, and returns false if it is not awaited. */

@@ -17,7 +17,6 @@ op_t edits_op (op_t op, const request_t *request);
 
 /*  Puts the changes into the operation, whose context is open. Refuses the request if they
  *  contradict it or each other. */
-step_t edits_take (coordinator_t *self, operation_t *operation, const request_t *request,
-                   effects_t *effects);
+step_t edits_take (coordinator_t *self, operation_t *operation, const request_t *request);
 
 #endif

@@ -12,10 +12,9 @@
 #include "core/key/field_index.h"
 
 message_t *fanout_message (const coordinator_t *self, const operation_t *operation, uint8_t slot,
-                           uint64_t node, bool hint, uint64_t now_us)
+                           uint64_t node, bool hint)
 {
-    message_t *message =
-        attempts_replicate (self, operation, node, slot, operation->write.state, now_us);
+    message_t *message = attempts_replicate (self, operation, node, slot, operation->write.state);
     replicate_t *replicate = &message->replicate;
     replicate->hint = hint;
     if (!hint)
@@ -42,7 +41,7 @@ static attempt_state_t *s_relayed (const coordinator_t *self, quorum_t *quorum,
 
 /*  Fills the message's `relays`, so that a remote owner passes the state on within its region. */
 static void s_relay (coordinator_t *self, operation_t *operation, const attempt_state_t *attempt,
-                     message_t *message, uint64_t now_us)
+                     message_t *message)
 {
     relay_list_t *relays = &message->replicate.relays;
     unsigned slots = ring_outbox_slots (self->ring, operation->partition, attempt->slot) &
@@ -52,7 +51,7 @@ static void s_relay (coordinator_t *self, operation_t *operation, const attempt_
             slots >> slot & 1 ? s_relayed (self, &operation->quorum, attempt, slot) : NULL;
         if (other == NULL)
             continue;
-        stamp_t stamp = attempts_stamp (self, operation, other->node, now_us, NULL);
+        stamp_t stamp = attempts_stamp (self, operation, other->node, NULL);
         relays->items = memory_grow (relays->items, relays->count, sizeof *relays->items);
         relays->items[relays->count++] =
             (relay_t){.slot = slot, .node = other->node, .stamp = stamp};
@@ -61,16 +60,15 @@ static void s_relay (coordinator_t *self, operation_t *operation, const attempt_
     }
 }
 
-static void s_send (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
-                    uint64_t now_us, effects_t *effects)
+static void s_send (coordinator_t *self, operation_t *operation, attempt_state_t *attempt)
 {
     message_t *message =
-        fanout_message (self, operation, attempt->slot, attempt->node, attempt->hint, now_us);
+        fanout_message (self, operation, attempt->slot, attempt->node, attempt->hint);
     if (operation->write.patch.size > 0)
         attempts_use_patch (self, attempt, operation->write.patch, &message->replicate);
     if (!attempt->asked && !attempt->hint && operation->quorum.remote != 0)
-        s_relay (self, operation, attempt, message, now_us);
-    attempts_ask (self, operation, attempt, &message, now_us, effects);
+        s_relay (self, operation, attempt, message);
+    attempts_ask (self, operation, attempt, &message);
 }
 
 /*  An attempt to keep the hint for a slot at this node. NULL: it is too early for that, or was
@@ -85,8 +83,7 @@ static attempt_state_t *s_here (coordinator_t *self, operation_t *operation, uin
 }
 
 /*  Asks fallbacks for a slot until an answer of one is awaited. */
-static void s_cover (coordinator_t *self, operation_t *operation, uint8_t slot, uint64_t now_us,
-                     effects_t *effects)
+static void s_cover (coordinator_t *self, operation_t *operation, uint8_t slot)
 {
     if (quorum_is_remote (&operation->quorum, slot) &&
         (quorum_has (&operation->quorum, slot, QUORUM_PENDING) ||
@@ -98,10 +95,9 @@ static void s_cover (coordinator_t *self, operation_t *operation, uint8_t slot, 
             attempt = s_here (self, operation, slot);
         if (attempt == NULL)
             return;
-        cross_region_give_up (self, operation, now_us);
-        if (attempt->result == RESULT_PENDING &&
-            !cross_region_defers (self, operation, attempt, now_us))
-            s_send (self, operation, attempt, now_us, effects);
+        cross_region_give_up (self, operation);
+        if (attempt->result == RESULT_PENDING && !cross_region_defers (self, operation, attempt))
+            s_send (self, operation, attempt);
     }
 }
 
@@ -118,27 +114,27 @@ static bool s_is_needed (const coordinator_t *self, const operation_t *operation
             quorum_place (quorum, attempt->slot, ring_self (self->ring)) < quorum->count);
 }
 
-void fanout_state (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
+void fanout_state (coordinator_t *self, operation_t *operation)
 {
     quorum_t *quorum = &operation->quorum;
     if (operation->write.state.size == 0)
         return;
     fence_add_owners (self, operation);
-    cross_region_give_up (self, operation, now_us);
+    cross_region_give_up (self, operation);
     unsigned troubled = 0; /* a bit for each slot that may need a fallback */
     for (size_t i = 0; i < quorum->count; i++) {
         attempt_state_t *attempt = &quorum->items[i];
         if (attempt->result == RESULT_PENDING && attempt->due_us == UINT64_MAX &&
             s_is_needed (self, operation, attempt) &&
-            !cross_region_defers (self, operation, attempt, now_us))
-            s_send (self, operation, attempt, now_us, effects);
+            !cross_region_defers (self, operation, attempt))
+            s_send (self, operation, attempt);
         if (attempt->result != RESULT_STORED &&
             (attempt->result != RESULT_PENDING || attempt->late))
             troubled |= 1u << attempt->slot;
     }
     for (uint8_t slot = 0; troubled >> slot != 0; slot++)
         if ((troubled >> slot & 1) && quorum_slot (quorum, slot) != NULL)
-            s_cover (self, operation, slot, now_us, effects);
+            s_cover (self, operation, slot);
 }
 
 /*  Whether a sibling of the merged state is a twin of a version in `ours`, and is to go. The client
@@ -170,8 +166,7 @@ static void s_drop_twins (const operation_t *operation, const object_t *ours, ob
     field_index_clear (&index);
 }
 
-void fanout_twin (coordinator_t *self, operation_t *operation, bytes_t state, uint64_t now_us,
-                  effects_t *effects)
+void fanout_twin (coordinator_t *self, operation_t *operation, bytes_t state)
 {
     object_t ours, theirs, both;
     if (operation->write.state.size == 0 || state.size == 0 || object_decode (state, &theirs) != 0)
@@ -195,9 +190,9 @@ void fanout_twin (coordinator_t *self, operation_t *operation, bytes_t state, ui
         if (!attempt->asked || attempt->result == RESULT_DOWN || attempt->result == RESULT_REFUSED)
             continue;
         message_t *message =
-            fanout_message (self, operation, attempt->slot, attempt->node, attempt->hint, now_us);
-        attempts_send (self, attempt->node, &message, effects);
-        attempt->carried_us = now_us;
+            fanout_message (self, operation, attempt->slot, attempt->node, attempt->hint);
+        attempts_send (self, attempt->node, &message);
+        attempt->carried_us = self->now_us;
         attempt->flushing = true;
     }
 }
@@ -217,11 +212,10 @@ static bool s_drop_patch (coordinator_t *self, operation_t *operation, attempt_s
     return true;
 }
 
-bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *message,
-                  uint64_t now_us, effects_t *effects)
+bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *message)
 {
     const replicate_reply_t *reply = &message->replicate_reply;
-    attempt_state_t *attempt = attempts_find (self, operation, message, reply->slot, now_us);
+    attempt_state_t *attempt = attempts_find (self, operation, message, reply->slot);
     if (attempt == NULL)
         return false;
     bool stored = reply->result == RESULT_STORED;
@@ -230,13 +224,12 @@ bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *
     /* A replica that was asked to mint may acknowledge a twin, or a state without the witnesses. */
     bool minter = attempt->minting || operation->write.repeats.added_witnesses;
     if (stored && minter && reply->hash != hash_bytes (operation->write.state)) {
-        attempt->carried_us = now_us; /* The right state may still be queued. */
+        attempt->carried_us = self->now_us; /* The right state may still be queued. */
         return false;
     }
     if (stored && !fence_counts (operation, attempt, reply->version))
         return false;
-    if (!stored &&
-        fence_take_refusal (self, operation, attempt, reply->status, &reply->rows, now_us, effects))
+    if (!stored && fence_take_refusal (self, operation, attempt, reply->status, &reply->rows))
         return true;
     attempt->status = (status_t) reply->status;
     if (stored) {
@@ -250,7 +243,7 @@ bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *
     return true;
 }
 
-void fanout_end (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
+void fanout_end (coordinator_t *self, operation_t *operation)
 {
     uint64_t own = ring_self (self->ring);
     if (operation->write.state.size == 0)
@@ -265,13 +258,12 @@ void fanout_end (coordinator_t *self, operation_t *operation, uint64_t now_us, e
         if (owner == NULL || quorum_has (&operation->quorum, slot, QUORUM_STORED) ||
             (here != NULL && !here->minting) || (kept >> slot & 1) ||
             (failed && pings_show_loaded (self, operation, owner,
-                                          overload_lasts (&self->overload, self->stepped_us))))
+                                          overload_lasts (&self->overload, self->now_us))))
             continue;
         kept |=
             ring_outbox_slots (self->ring, operation->partition, slot) & operation->quorum.remote;
-        message_t *message =
-            fanout_message (self, operation, slot, own, owner->node != own, now_us);
-        attempts_send (self, own, &message, effects);
+        message_t *message = fanout_message (self, operation, slot, own, owner->node != own);
+        attempts_send (self, own, &message);
     }
 }
 

@@ -16,25 +16,22 @@
 
 /*  Returns a new `replicate` with the state for a slot or its hint, and with a stamp of `node`. */
 message_t *fanout_message (const coordinator_t *self, const operation_t *operation, uint8_t slot,
-                           uint64_t node, bool hint, uint64_t now_us);
+                           uint64_t node, bool hint);
 
 /*  Sends the state to the owners that need it for the first time or again, and to fallbacks. Does
  *  nothing if there is no state to send. */
-void fanout_state (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                   effects_t *effects);
+void fanout_state (coordinator_t *self, operation_t *operation);
 
 /*  Another replica has minted a version for the same put. The state becomes the merge of both, and
  *  all owners get it. */
-void fanout_twin (coordinator_t *self, operation_t *operation, bytes_t state, uint64_t now_us,
-                  effects_t *effects);
+void fanout_twin (coordinator_t *self, operation_t *operation, bytes_t state);
 
 /*  Takes a replicate_reply. Returns false if it is late, a duplicate, or about another request. */
-bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *message,
-                  uint64_t now_us, effects_t *effects);
+bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *message);
 
 /*  The time is over: this node keeps a hint for each slot without acknowledgement and hint. Its
  *  replica also gets the state if it has not answered a mint, which it will refuse as too old. */
-void fanout_end (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
+void fanout_end (coordinator_t *self, operation_t *operation);
 
 /*  Whether each slot is acknowledged, kept as a hint, or given up. */
 bool fanout_done (const operation_t *operation);

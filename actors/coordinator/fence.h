@@ -42,8 +42,7 @@ void fence_renew (attempt_state_t *attempt);
  *  carried out, so the attempt is repeated: at once if the present ring has not been tried yet (the
  *  attempt is then reset), else after the next snapshot. */
 bool fence_take_refusal (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
-                         uint8_t status, const slot_list_t *rows, uint64_t now_us,
-                         effects_t *effects);
+                         uint8_t status, const slot_list_t *rows);
 
 /*  Returns true if an owner has refused a read under an older `version` of its slot. That happens
  *  at the end of a move, if the new owner gets the slot's new row later than this node. The attempt
@@ -65,7 +64,7 @@ void fence_expire (coordinator_t *self, operation_t *operation, attempt_state_t 
 /*  Returns true if a slot has another version than the operation uses. */
 bool fence_has_changed (const coordinator_t *self, const operation_t *operation);
 /*  After a snapshot: the operation uses the new ring. */
-void fence_follow (coordinator_t *self, operation_t *operation, uint64_t now_us);
+void fence_follow (coordinator_t *self, operation_t *operation);
 /*  Whether the attempt's slot has another owner than the node that was asked. */
 bool fence_is_elsewhere (const coordinator_t *self, const operation_t *operation,
                          const attempt_state_t *attempt);

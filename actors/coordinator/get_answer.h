@@ -9,11 +9,10 @@
 /*  Sends the client its reply, with the values of `object`. `kept` is NULL, unless `object` is its
  *  state (kept_states.h). `stale` is as in the reply. */
 void get_answer_send (coordinator_t *self, operation_t *operation, const object_t *object,
-                      kept_state_t *kept, bool stale, uint64_t now_us, effects_t *effects);
+                      kept_state_t *kept, bool stale);
 /*  Works like get_answer_send, for a decided get. Its reply is stale only if `object` misses its
  *  floor. */
-void get_answer (coordinator_t *self, operation_t *operation, const object_t *object,
-                 uint64_t now_us, effects_t *effects);
+void get_answer (coordinator_t *self, operation_t *operation, const object_t *object);
 
 /*  Returns the time that decides which values have expired: the cluster's, or a later expiry time
  *  from the client's floor. A session would otherwise see an expired value on a node with a slow

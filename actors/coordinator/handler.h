@@ -12,20 +12,18 @@
 
 typedef struct coordinator coordinator_t;
 
-typedef step_t (handler_step_fn) (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                                  effects_t *effects);
+typedef step_t (handler_step_fn) (coordinator_t *self, operation_t *operation);
 
 struct handler {
     handler_step_fn *begin; /* The node is ready for the operation (waiting.h). */
     handler_step_fn *tick;  /* The operation has begun, and is due. */
     /* Takes a message with the operation's id. NULL: the handler gets no replies this way. */
-    step_t (*reply) (coordinator_t *self, operation_t *operation, message_t *message,
-                     uint64_t now_us, effects_t *effects);
+    step_t (*reply) (coordinator_t *self, operation_t *operation, message_t *message);
     message_type_t reply_type; /* Other replies are ignored. 0: `reply` gets all of them. */
 
     /* Each of these may be NULL. */
     /* Takes a change of the ring or of the peers, in place of fence_follow. */
-    void (*follow) (coordinator_t *self, operation_t *operation, uint64_t now_us);
+    void (*follow) (coordinator_t *self, operation_t *operation);
     /* Adjusts `need`, before each count of a write's acknowledgements. */
     void (*review_need) (const coordinator_t *self, operation_t *operation);
     /* These add fields to the reply to a get of `object`, and to that of a successful write. */

@@ -15,48 +15,44 @@
 #include "script_op.h"
 
 /*  Begins an op that takes its arguments from the request. */
-static step_t s_begin_with_request (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                                    effects_t *effects)
+static step_t s_begin_with_request (coordinator_t *self, operation_t *operation)
 {
     char why[LIMIT_SENTENCE_BYTES];
     request_t request;
     request_decode (operation->request, &request, why, sizeof why); /* it was checked before */
     step_t step = STEP_DONE;
     if (operation->op == OP_PLAN)
-        report_plan (self, operation, &request, effects);
+        report_plan (self, operation, &request);
     else if (operation->op == OP_SCRIPT)
-        step = script_op_begin (self, operation, &request, effects);
+        step = script_op_begin (self, operation, &request);
     else
-        step = delegate_change (operation, &request, now_us, effects);
+        step = delegate_change (self, operation, &request);
     request_clear (&request);
     return step;
 }
 
-static step_t s_begin_report (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                              effects_t *effects)
+static step_t s_begin_report (coordinator_t *self, operation_t *operation)
 {
     switch ((int) operation->op) {
-    case OP_STATUS: return report_begin (operation, effects);
-    case OP_RING: report_ring (self, operation, effects); return STEP_DONE;
-    default: return s_begin_with_request (self, operation, now_us, effects);
+    case OP_STATUS: return report_begin (self, operation);
+    case OP_RING: report_ring (self, operation); return STEP_DONE;
+    default: return s_begin_with_request (self, operation);
     }
 }
 
-static step_t s_reply_report (coordinator_t *self, operation_t *operation, message_t *message,
-                              uint64_t now_us, effects_t *effects)
+static step_t s_reply_report (coordinator_t *self, operation_t *operation, message_t *message)
 {
     (void) message; /* The coordinator has kept the store's figures. */
     if (operation->op != OP_STATUS && operation->op != OP_STATS)
         return STEP_CONTINUE;
-    return report_reply (self, operation, now_us, effects);
+    return report_reply (self, operation);
 }
 
-static step_t s_tick_report (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                             effects_t *effects)
+static step_t s_tick_report (coordinator_t *self, operation_t *operation)
 {
     if (operation->forward.to != 0) /* Another member makes the report. */
-        return forward_tick (self, operation, effects);
-    return report_tick (self, operation, now_us, effects);
+        return forward_tick (self, operation);
+    return report_tick (self, operation);
 }
 
 /*  A write with `replace` has its acknowledgements, and waits out an earlier try (overwrite.h). */

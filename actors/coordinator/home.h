@@ -36,14 +36,12 @@ void home_describe (const operation_t *operation, mint_t *mint);
 void home_keep_context (operation_t *operation, mint_reply_t *reply);
 
 /*  Sends the mint to this home. */
-void home_ask (coordinator_t *self, operation_t *operation, attempt_state_t *home, uint64_t now_us,
-               effects_t *effects);
+void home_ask (coordinator_t *self, operation_t *operation, attempt_state_t *home);
 /*  Asks the next owner that has not been asked, or a fallback if no owner is left to wait for.
  *  Returns false if it asked no node. */
-bool home_ask_next (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                    effects_t *effects);
+bool home_ask_next (coordinator_t *self, operation_t *operation);
 /*  Repeats each mint that has timed out, at the same home or at the next one. If there is no next
  *  one, it asks all silent homes again. */
-void home_retry (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
+void home_retry (coordinator_t *self, operation_t *operation);
 
 #endif

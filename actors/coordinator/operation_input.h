@@ -10,6 +10,6 @@ operation_t *operation_input_read (coordinator_t *self, op_t asked, const reques
 
 /*  Opens the request's contexts into the operation. Refuses the request if one is damaged. */
 step_t operation_input_open_contexts (coordinator_t *self, const request_t *request,
-                                      operation_t *operation, effects_t *effects);
+                                      operation_t *operation);
 
 #endif

@@ -37,16 +37,16 @@ static int64_t s_lease_ms (const operation_t *operation)
 }
 
 void overwrite_describe (const coordinator_t *self, const operation_t *operation, uint64_t node,
-                         uint64_t now_us, mint_t *mint)
+                         mint_t *mint)
 {
     if (!operation->write.overwrite.wanted)
         return;
-    int64_t left_ms = s_lease_ms (operation) - (int64_t) (now_us / 1000);
+    int64_t left_ms = s_lease_ms (operation) - (int64_t) (self->now_us / 1000);
     uint32_t age_ms = 0;
     /* The home's clock shows at least its stamp plus the stamp's age. */
     uint64_t clock_ms = node == ring_self (self->ring)
-                            ? now_us / 1000
-                            : ring_stamp (self->ring, node, now_us, &age_ms).clock_ms;
+                            ? self->now_us / 1000
+                            : ring_stamp (self->ring, node, self->now_us, &age_ms).clock_ms;
     mint->lease_ms = left_ms > 0 ? clock_ms + age_ms + (uint64_t) left_ms : 1;
     mint->insists = operation->write.repeats.may_have_twin;
     mint->completes = operation->write.overwrite.completes;

@@ -26,7 +26,7 @@ static_assert (OVERWRITE_WAIT_MS > OVERWRITE_LEASE_MS, "no first try outlasts th
 bool overwrite_open (const coordinator_t *self, operation_t *operation);
 /*  Sets the lease in a mint that goes to `node`. Call it after repeats_describe. */
 void overwrite_describe (const coordinator_t *self, const operation_t *operation, uint64_t node,
-                         uint64_t now_us, mint_t *mint);
+                         mint_t *mint);
 /*  Takes the `replaced` of the home that has minted. */
 void overwrite_note (operation_t *operation, const attempt_state_t *home, bool replaced);
 

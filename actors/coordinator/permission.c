@@ -56,15 +56,15 @@ void permission_learn (coordinator_t *self, allowed_keys_t *allowed_keys)
 }
 
 static step_t s_check_certificate (coordinator_t *self, op_t op, const request_t *request,
-                                   const event_t *event, effects_t *effects)
+                                   const event_t *event)
 {
     if (!self->has_certificates || key_list_has (&self->allowed_keys.operators, event->key))
         return STEP_CONTINUE;
     if (!key_list_has (&self->allowed_keys.clients, event->key))
-        reply_refusal (self, event->client, request->id, effects, STATUS_FORBIDDEN,
+        reply_refusal (self, event->client, request->id, STATUS_FORBIDDEN,
                        "this client's certificate is not in security/clients any more");
     else if (op_guarded (op))
-        reply_refusal (self, event->client, request->id, effects, STATUS_FORBIDDEN,
+        reply_refusal (self, event->client, request->id, STATUS_FORBIDDEN,
                        "%s is for operators: put this client's public certificate into the folder "
                        "security/operators of this node, and send the node SIGHUP",
                        op_name (op));
@@ -97,41 +97,40 @@ static const char *s_lack (const user_row_t *user, permission_rule_t rule, bytes
 /*  Returns why the request is refused while the secret is being changed, or NULL. `former` says
  *  that the client has used credentials that the new secret will end. */
 static const char *s_hinders_change (coordinator_t *self, op_t op, const request_t *request,
-                                     bool former, uint64_t now_us)
+                                     bool former)
 {
     if (former)
-        self->former_us = now_us;
+        self->former_us = self->now_us;
     if (former && (op == OP_USER || op == OP_SECRET))
         return "the secret is being changed, so this needs the new one";
     if (op == OP_SECRET && bytes_equal (request->admin.action, bytes_text ("check")) &&
-        self->former_us > 0 && now_us - self->former_us < FORMER_US)
+        self->former_us > 0 && self->now_us - self->former_us < FORMER_US)
         return "a client without a new token has asked within the last minute; give it one, or "
                "shut it out with --force";
     return NULL;
 }
 
 /*  Tells gossip that the token is in use (actors/gossip/users/last_use.h). */
-static void s_note_use (coordinator_t *self, const user_row_t *user, const event_t *event,
-                        effects_t *effects)
+static void s_note_use (coordinator_t *self, const user_row_t *user, const event_t *event)
 {
     uint64_t *note_us = &self->note_us[user - self->access.tokens.items];
-    if (event->now_us < *note_us)
+    if (self->now_us < *note_us)
         return;
-    *note_us = event->now_us + NOTE_US;
+    *note_us = self->now_us + NOTE_US;
     message_t *message = message_new (MESSAGE_token_uses);
     token_use_t use = {.key = user->key, .used_ms = event->wall_ms};
     codec_copy (&token_uses_schema, &(token_uses_t){.uses = {.items = &use, .count = 1}},
                 &message->token_uses);
-    effects_send_here (effects, ROLE_GOSSIP, &message);
+    effects_send_here (EFFECTS (self), ROLE_GOSSIP, &message);
 }
 
 step_t permission_check (coordinator_t *self, op_t op, const request_t *request,
-                         const event_t *event, const user_row_t **user_p, effects_t *effects)
+                         const event_t *event, const user_row_t **user_p)
 {
     const keyring_t *keyring = &self->access.keyring;
     *user_p = NULL;
     if (keyring->stage == KEYS_NONE)
-        return s_check_certificate (self, op, request, event, effects);
+        return s_check_certificate (self, op, request, event);
     const user_row_t *user = *user_p = user_table_find (&self->access.tokens, event->key);
     bool known = user != NULL || bytes_equal (event->key, keyring->operator_key);
     bool offered = keyring->stage == KEYS_OFFERED;
@@ -140,25 +139,24 @@ step_t permission_check (coordinator_t *self, op_t op, const request_t *request,
                                            : event->key.size == 0);
     const char *why = NULL, *lack = user != NULL ? s_lack (user, s_rules[op], request->key) : NULL;
     if (!known && !certified)
-        return reply_refusal_for (self, event->client, request->id, effects, REASON_UNKNOWN_TOKEN,
+        return reply_refusal_for (self, event->client, request->id, REASON_UNKNOWN_TOKEN,
                                   CREDENTIALS_UNKNOWN);
     if (user != NULL && !HAS_ADMIN (request, gateway)) /* A report is no client's request. */
-        s_note_use (self, user, event, effects);
+        s_note_use (self, user, event);
     if (known && event->has_guessable_id)
         why = "with a token, set ZMQ_ROUTING_ID to 16 or more random bytes; otherwise another "
               "client could take this one's replies";
     else if (offered && lack == NULL)
-        why = s_hinders_change (
-            self, op, request, user != NULL ? !user_row_is_signed (user, keyring->row_key) : !known,
-            event->now_us);
+        why =
+            s_hinders_change (self, op, request,
+                              user != NULL ? !user_row_is_signed (user, keyring->row_key) : !known);
     if (why != NULL)
-        reply_refusal (self, event->client, request->id, effects, STATUS_FORBIDDEN, "%s", why);
+        reply_refusal (self, event->client, request->id, STATUS_FORBIDDEN, "%s", why);
     else if (lack != NULL)
-        reply_refusal (self, event->client, request->id, effects, STATUS_FORBIDDEN,
-                       "%s: the user %.*s %s", op_name (op), (int) user->name.size, user->name.data,
-                       lack);
+        reply_refusal (self, event->client, request->id, STATUS_FORBIDDEN, "%s: the user %.*s %s",
+                       op_name (op), (int) user->name.size, user->name.data, lack);
     else
-        return known ? STEP_CONTINUE : s_check_certificate (self, op, request, event, effects);
+        return known ? STEP_CONTINUE : s_check_certificate (self, op, request, event);
     return STEP_DONE;
 }
 

@@ -19,7 +19,7 @@ void permission_learn_access (coordinator_t *self, access_t *access);
 /*  Refuses the request unless it is allowed. `user_p` gets the client's token or NULL, which is
  *  valid during this step. */
 step_t permission_check (coordinator_t *self, op_t op, const request_t *request,
-                         const event_t *event, const user_row_t **user_p, effects_t *effects);
+                         const event_t *event, const user_row_t **user_p);
 
 /*  Adds how clients are admitted, and the stage of a change of the secret, to a `status` reply. */
 void permission_report (const coordinator_t *self, status_reply_t *status);

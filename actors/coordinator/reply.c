@@ -30,12 +30,12 @@ static bytes_t s_instead (bytes_t id)
 /*  `read_id`: the id of a read, which the client may repeat if its reply has no space; else
  *  NULL. */
 static void s_send (coordinator_t *self, bytes_t client, const bytes_t *read_id, status_t status,
-                    const schema_t *schema, const void *reply, effects_t *effects)
+                    const schema_t *schema, const void *reply)
 {
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
     if (codec_encode (schema, reply, &buffer) != 0) {
-        effects_log (effects, LEVEL_ERROR,
+        effects_log (EFFECTS (self), LEVEL_ERROR,
                      "a reply of kind %s is over its limits; please report this bug", schema->name);
         error_reply_t failure = {0};
         status = STATUS_INTERNAL;
@@ -50,12 +50,12 @@ static void s_send (coordinator_t *self, bytes_t client, const bytes_t *read_id,
     bytes_t instead = bytes_view (NULL, 0);
     if (read_id && frame.size > LIMIT_SMALL_REPLY_BYTES)
         instead = s_instead (*read_id);
-    effects_reply (effects, client, &frame, &instead);
+    effects_reply (EFFECTS (self), client, &frame, &instead);
 }
 
 /*  Sends the reply to the member that has asked on behalf of its client (forward.h). */
-static void s_send_to_member (const operation_t *operation, const schema_t *schema,
-                              const void *reply, effects_t *effects)
+static void s_send_to_member (coordinator_t *self, const operation_t *operation,
+                              const schema_t *schema, const void *reply)
 {
     buffer_t buffer;
     buffer_init (&buffer, LIMIT_CLIENT_BYTES);
@@ -66,13 +66,13 @@ static void s_send_to_member (const operation_t *operation, const schema_t *sche
     message_t *message = message_new (MESSAGE_forwarded);
     message->forwarded.request = operation->forward.request;
     message->forwarded.reply = buffer_take (&buffer);
-    effects_send (effects, (address_t){.node = operation->forward.from, .role = ROLE_REPLICA},
-                  &message);
+    effects_send (EFFECTS (self),
+                  (address_t){.node = operation->forward.from, .role = ROLE_REPLICA}, &message);
 }
 
 /*  `with_starts` also tells when each replica was asked. */
 static attempt_list_t s_explain (const coordinator_t *self, const operation_t *operation,
-                                 uint64_t now_us, bool with_starts)
+                                 bool with_starts)
 {
     attempt_list_t list = {.items = memory_new (operation->quorum.count, sizeof (attempt_t))};
     for (size_t i = 0; i < operation->quorum.count; i++) {
@@ -81,7 +81,7 @@ static attempt_list_t s_explain (const coordinator_t *self, const operation_t *o
             continue;
         uint64_t took = asked->took_us;
         if (asked->asked && asked->result == RESULT_PENDING)
-            took = now_us - asked->asked_us;
+            took = self->now_us - asked->asked_us;
         attempt_t *attempt = &list.items[list.count++];
         GIVE (attempt, attempt, node, reply_node_name (self, asked->node));
         GIVE (attempt, attempt, slot, asked->slot);
@@ -97,13 +97,13 @@ static attempt_list_t s_explain (const coordinator_t *self, const operation_t *o
 /*  Returns true if a request for data has taken longer than request/slow, or has timed out. */
 static bool s_is_slow (const coordinator_t *self, const operation_t *operation)
 {
-    uint64_t slow_us = self->settings.slow_ms * UINT64_C (1000), now_us = self->stepped_us;
-    return (now_us - operation->began_us > slow_us || now_us >= operation->deadline_us) &&
+    uint64_t slow_us = self->settings.slow_ms * UINT64_C (1000);
+    return (self->now_us - operation->began_us > slow_us ||
+            self->now_us >= operation->deadline_us) &&
            slow_us > 0 && (operation_reads (operation) || operation_writes (operation));
 }
 
-static void s_done (coordinator_t *self, operation_t *operation, status_t status,
-                    effects_t *effects)
+static void s_done (coordinator_t *self, operation_t *operation, status_t status)
 {
     assert (!operation->answered);
     operation->answered = true;
@@ -111,29 +111,27 @@ static void s_done (coordinator_t *self, operation_t *operation, status_t status
     if (operation->client.size == 0)
         return;
     if (s_is_slow (self, operation))
-        slow_requests_note (self, operation, status,
-                            s_explain (self, operation, self->stepped_us, true), effects);
-    overload_note_reply (&self->overload, self->unanswered, operation, self->stepped_us);
+        slow_requests_note (self, operation, status, s_explain (self, operation, true));
+    overload_note_reply (&self->overload, self->unanswered, operation, self->now_us);
     self->unanswered--;
     self->forwarded -= operation->forward.to != 0;
 }
 
 void reply_send (coordinator_t *self, operation_t *operation, status_t status,
-                 const schema_t *schema, const void *reply, effects_t *effects)
+                 const schema_t *schema, const void *reply)
 {
     bool writes = operation_writes (operation);
     if (operation->client.size > 0)
         s_send (self, operation->client, writes ? NULL : &operation->reply_id, status, schema,
-                reply, effects);
+                reply);
     else if (operation->forward.from != 0)
-        s_send_to_member (operation, schema, reply, effects);
-    s_done (self, operation, status, effects);
+        s_send_to_member (self, operation, schema, reply);
+    s_done (self, operation, status);
 }
 
 /*  `operation` is NULL if the request never became one. */
-static step_t s_refuse (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
-                        status_t status, reason_t reason, const operation_t *operation,
-                        const char *text)
+static step_t s_refuse (coordinator_t *self, bytes_t client, bytes_t id, status_t status,
+                        reason_t reason, const operation_t *operation, const char *text)
 {
     error_reply_t failure = {0};
     GIVE (error_reply, &failure, status, bytes_text (status_name (status)));
@@ -158,25 +156,24 @@ static step_t s_refuse (coordinator_t *self, bytes_t client, bytes_t id, effects
     if (operation != NULL && status == STATUS_UNAVAILABLE && reason == REASON_NONE)
         unconfirmed_describe (self, operation, &failure);
     if (operation != NULL && operation->explain)
-        GIVE (error_reply, &failure, explain, reply_explain (self, operation, self->stepped_us));
-    GIVE (error_reply, &failure, clock, self->stepped_us / 1000);
-    s_send (self, client, NULL, status, &error_reply_schema, &failure, effects);
+        GIVE (error_reply, &failure, explain, reply_explain (self, operation));
+    GIVE (error_reply, &failure, clock, self->now_us / 1000);
+    s_send (self, client, NULL, status, &error_reply_schema, &failure);
     codec_clear (&error_reply_schema, &failure);
     return STEP_DONE;
 }
 
-static step_t s_fail (coordinator_t *self, operation_t *operation, effects_t *effects,
-                      status_t status, reason_t reason, const char *text)
+static step_t s_fail (coordinator_t *self, operation_t *operation, status_t status, reason_t reason,
+                      const char *text)
 {
     if (operation->client.size > 0)
-        s_refuse (self, operation->client, operation->reply_id, effects, status, reason, operation,
-                  text);
-    s_done (self, operation, status, effects);
+        s_refuse (self, operation->client, operation->reply_id, status, reason, operation, text);
+    s_done (self, operation, status);
     return STEP_DONE;
 }
 
-step_t reply_failure (coordinator_t *self, operation_t *operation, effects_t *effects,
-                      status_t status, const char *format, ...)
+step_t reply_failure (coordinator_t *self, operation_t *operation, status_t status,
+                      const char *format, ...)
 {
     char text[LIMIT_SENTENCE_BYTES];
     va_list arguments;
@@ -184,11 +181,11 @@ step_t reply_failure (coordinator_t *self, operation_t *operation, effects_t *ef
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
     secret_text_hide (text);
-    return s_fail (self, operation, effects, status, REASON_NONE, text);
+    return s_fail (self, operation, status, REASON_NONE, text);
 }
 
-step_t reply_failure_for (coordinator_t *self, operation_t *operation, effects_t *effects,
-                          reason_t reason, const char *format, ...)
+step_t reply_failure_for (coordinator_t *self, operation_t *operation, reason_t reason,
+                          const char *format, ...)
 {
     char text[LIMIT_SENTENCE_BYTES];
     va_list arguments;
@@ -196,11 +193,11 @@ step_t reply_failure_for (coordinator_t *self, operation_t *operation, effects_t
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
     secret_text_hide (text);
-    return s_fail (self, operation, effects, reason_status (reason), reason, text);
+    return s_fail (self, operation, reason_status (reason), reason, text);
 }
 
-step_t reply_refusal (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
-                      status_t status, const char *format, ...)
+step_t reply_refusal (coordinator_t *self, bytes_t client, bytes_t id, status_t status,
+                      const char *format, ...)
 {
     char text[LIMIT_SENTENCE_BYTES];
     va_list arguments;
@@ -209,13 +206,13 @@ step_t reply_refusal (coordinator_t *self, bytes_t client, bytes_t id, effects_t
     va_end (arguments);
     secret_text_hide (text);
     assert (status != STATUS_TIMEOUT && status != STATUS_UNKNOWN);
-    return s_refuse (self, client, id, effects, status, REASON_NONE, NULL, text);
+    return s_refuse (self, client, id, status, REASON_NONE, NULL, text);
 }
 
-step_t reply_refusal_for (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
-                          reason_t reason, const char *text)
+step_t reply_refusal_for (coordinator_t *self, bytes_t client, bytes_t id, reason_t reason,
+                          const char *text)
 {
-    return s_refuse (self, client, id, effects, reason_status (reason), reason, NULL, text);
+    return s_refuse (self, client, id, reason_status (reason), reason, NULL, text);
 }
 
 bytes_t reply_node_name (const coordinator_t *self, uint64_t node)
@@ -223,18 +220,17 @@ bytes_t reply_node_name (const coordinator_t *self, uint64_t node)
     return self->ring ? ring_name (self->ring, node) : bytes_text ("");
 }
 
-attempt_list_t reply_explain (const coordinator_t *self, const operation_t *operation,
-                              uint64_t now_us)
+attempt_list_t reply_explain (const coordinator_t *self, const operation_t *operation)
 {
-    return s_explain (self, operation, now_us, false);
+    return s_explain (self, operation, false);
 }
 
-step_t reply_fail_if_starved (coordinator_t *self, operation_t *operation, effects_t *effects)
+step_t reply_fail_if_starved (coordinator_t *self, operation_t *operation)
 {
     if (!operation->out_of_room || operation->answered)
         return STEP_CONTINUE;
     return reply_failure (
-        self, operation, effects, STATUS_OVERLOADED,
+        self, operation, STATUS_OVERLOADED,
         "the requests in progress on this node use %llu MB; try again later, or ask another node",
         (unsigned long long) (self->bytes >> 20));
 }

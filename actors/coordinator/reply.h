@@ -10,32 +10,29 @@
 /*  Sends the operation's client a status other than `ok` and `not_found`, with a sentence for
  *  people. For a time-out and for `unknown`, the reply has `acks`. Returns STEP_DONE, which a
  *  caller ignores if it has still to repair or to replicate. */
-step_t reply_failure (coordinator_t *self, operation_t *operation, effects_t *effects,
-                      status_t status, const char *format, ...)
-    __attribute__ ((format (printf, 5, 6)));
+step_t reply_failure (coordinator_t *self, operation_t *operation, status_t status,
+                      const char *format, ...) __attribute__ ((format (printf, 4, 5)));
 
 /*  Works like reply_failure, for a request that never became an operation. `id` is RAW and may be
  *  empty. */
-step_t reply_refusal (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
-                      status_t status, const char *format, ...)
-    __attribute__ ((format (printf, 6, 7)));
+step_t reply_refusal (coordinator_t *self, bytes_t client, bytes_t id, status_t status,
+                      const char *format, ...) __attribute__ ((format (printf, 5, 6)));
 
 /*  These work like reply_failure and reply_refusal, with a reason and its status. */
-step_t reply_failure_for (coordinator_t *self, operation_t *operation, effects_t *effects,
-                          reason_t reason, const char *format, ...)
-    __attribute__ ((format (printf, 5, 6)));
-step_t reply_refusal_for (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
-                          reason_t reason, const char *text);
+step_t reply_failure_for (coordinator_t *self, operation_t *operation, reason_t reason,
+                          const char *format, ...) __attribute__ ((format (printf, 4, 5)));
+step_t reply_refusal_for (coordinator_t *self, bytes_t client, bytes_t id, reason_t reason,
+                          const char *text);
 
 /*  Sends a reply with the op's own record. REPLY fills its `status` and `id` first: REPLY (self,
- *  operation, got, &reply, STATUS_OK, effects). */
-#define REPLY(self, operation, record, reply, outcome, effects)                  \
-    do {                                                                         \
-        bytes_t answer_id_ = (operation)->reply_id;                              \
-        GIVE (record, reply, status, bytes_text (status_name (outcome)));        \
-        if (answer_id_.size > 0)                                                 \
-            GIVE (record, reply, id, bytes_lend (answer_id_));                   \
-        reply_send (self, operation, outcome, &record##_schema, reply, effects); \
+ *  operation, got, &reply, STATUS_OK). */
+#define REPLY(self, operation, record, reply, outcome)                    \
+    do {                                                                  \
+        bytes_t answer_id_ = (operation)->reply_id;                       \
+        GIVE (record, reply, status, bytes_text (status_name (outcome))); \
+        if (answer_id_.size > 0)                                          \
+            GIVE (record, reply, id, bytes_lend (answer_id_));            \
+        reply_send (self, operation, outcome, &record##_schema, reply);   \
     } while (0)
 
 /*  Gives the reply to a read or write this node's clock and region. */
@@ -47,16 +44,15 @@ step_t reply_refusal_for (coordinator_t *self, bytes_t client, bytes_t id, effec
     } while (0)
 
 void reply_send (coordinator_t *self, operation_t *operation, status_t status,
-                 const schema_t *schema, const void *reply, effects_t *effects);
+                 const schema_t *schema, const void *reply);
 
 /*  The result of each replica that was asked, for `explain`. The caller owns the list. */
-attempt_list_t reply_explain (const coordinator_t *self, const operation_t *operation,
-                              uint64_t now_us);
+attempt_list_t reply_explain (const coordinator_t *self, const operation_t *operation);
 
 /*  A member's name, borrowed from the ring. */
 bytes_t reply_node_name (const coordinator_t *self, uint64_t node);
 /*  If the operation is `out_of_room` (memory_budget.h) and its client has no reply yet, sends
  *  `overloaded`, and ends it. */
-step_t reply_fail_if_starved (coordinator_t *self, operation_t *operation, effects_t *effects);
+step_t reply_fail_if_starved (coordinator_t *self, operation_t *operation);
 
 #endif

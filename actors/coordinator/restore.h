@@ -11,11 +11,10 @@
 #include "coordinator_state.h"
 
 /*  Takes the request's state into the operation, or refuses the request. */
-step_t restore_take (coordinator_t *self, operation_t *operation, const request_t *request,
-                     effects_t *effects);
+step_t restore_take (coordinator_t *self, operation_t *operation, const request_t *request);
 
 /*  Refuses the operation if this node's folder may be an older copy. The restored versions have
  *  their old times, so the node would forget them (replica/older_copy.h). */
-step_t restore_check_folder (coordinator_t *self, operation_t *operation, effects_t *effects);
+step_t restore_check_folder (coordinator_t *self, operation_t *operation);
 
 #endif

@@ -8,23 +8,23 @@
 #include "warmup.h"
 
 /*  Attempts at unreachable nodes are down, and their operations go on at once. */
-static void s_reconsider (coordinator_t *self, operation_t *operation, uint64_t now_us)
+static void s_reconsider (coordinator_t *self, operation_t *operation)
 {
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *attempt = &operation->quorum.items[i];
         if (attempt->result != RESULT_PENDING || ring_reachable (self->ring, attempt->node))
             continue;
         attempt->result = RESULT_DOWN;
-        operation_wake (operation, now_us);
+        operation_wake (operation, self->now_us);
     }
     if (operation->op == OP_INSPECT && operation->get.holders_count > 0)
-        operation_wake (operation, now_us);
+        operation_wake (operation, self->now_us);
     if (operation->due_us < self->next_due_us)
         self->next_due_us = operation->due_us;
 }
 
 /*  Whether a node became unreachable. A node that is back is no longer suspected. */
-static bool s_take_peers (coordinator_t *self, const peers_t *peers, uint64_t now_us)
+static bool s_take_peers (coordinator_t *self, const peers_t *peers)
 {
     bool lost = false;
     for (size_t i = 0; i < peers->peers.count; i++) {
@@ -38,8 +38,8 @@ static bool s_take_peers (coordinator_t *self, const peers_t *peers, uint64_t no
             continue;
         peer_health_reset (&self->peer_health, peer->node);
         /* otherwise this node may have been the one that was cut off */
-        if (!warmup_is_unheard (self, peer->node, now_us))
-            peer_health_back (&self->peer_health, peer->node, now_us);
+        if (!warmup_is_unheard (self, peer->node))
+            peer_health_back (&self->peer_health, peer->node, self->now_us);
     }
     /* The lost node may have been a relay, so the states in transit may never be answered. */
     for (size_t i = 0; lost && i < self->peer_health.count; i++)
@@ -47,7 +47,7 @@ static bool s_take_peers (coordinator_t *self, const peers_t *peers, uint64_t no
     return lost;
 }
 
-static void s_follow_rule (coordinator_t *self, effects_t *effects)
+static void s_follow_rule (coordinator_t *self)
 {
     if (self->ring == NULL || !(ring_identity (self->ring)->used & CAPABILITY_REPLICAS))
         return;
@@ -58,46 +58,46 @@ static void s_follow_rule (coordinator_t *self, effects_t *effects)
     if (configured && self->rule.n != self->settings.n &&
         replication_in (&wanted, ring_region (self->ring)) != self->settings.n)
         effects_log (
-            effects, LEVEL_NOTICE,
+            EFFECTS (self), LEVEL_NOTICE,
             "the cluster has another n than cluster/n = %u, so cluster/r and cluster/w are "
             "not used: r and w follow that n, as `cartwheel replicas` shows",
             self->settings.n);
 }
 
-void ring_updates_take (coordinator_t *self, const event_t *event, effects_t *effects)
+void ring_updates_take (coordinator_t *self, const event_t *event)
 {
     const message_t *message = event->message;
     bool look = true;
     if (message->type == MESSAGE_snapshot) {
         bool first = self->ring == NULL;
         if (first)
-            self->joined_us = event->now_us;
+            self->joined_us = self->now_us;
         ring_survey_clear (&self->survey);
-        ring_follow (&self->ring, message, effects);
+        ring_follow (&self->ring, message, EFFECTS (self));
         if (self->ring != NULL)
             peer_health_follow (&self->peer_health, self->ring);
-        s_follow_rule (self, effects);
+        s_follow_rule (self);
         if (first && self->ring != NULL && ring_identity (self->ring)->boots > 1)
-            peer_health_back (&self->peer_health, ring_self (self->ring), event->now_us);
+            peer_health_back (&self->peer_health, ring_self (self->ring), self->now_us);
     } else if (self->ring != NULL) {
-        look = s_take_peers (self, &message->peers, event->now_us);
-        ring_apply_peers (self->ring, &message->peers, event->now_us);
+        look = s_take_peers (self, &message->peers);
+        ring_apply_peers (self->ring, &message->peers, self->now_us);
         self->throttle.withheld_elsewhere = message->peers.withheld;
         self->own_samples.probes = message->peers.probes;
         self->own_samples.late_probes = message->peers.late_probes;
         self->own_samples.late_ms = message->peers.late_ms;
     }
     if (self->ring != NULL)
-        self->clocks = wall_clocks_read (self->ring, event->now_us);
+        self->clocks = wall_clocks_read (self->ring, self->now_us);
     for (size_t i = 0; i < self->capacity && look && self->ring != NULL; i++) {
         if (self->table[i] == NULL)
             continue;
         if (message->type == MESSAGE_snapshot)
             quorum_follow_ring (&self->table[i]->quorum, self->ring);
         if (self->table[i]->handler->follow != NULL)
-            self->table[i]->handler->follow (self, self->table[i], event->now_us);
+            self->table[i]->handler->follow (self, self->table[i]);
         else if (message->type == MESSAGE_snapshot)
-            fence_follow (self, self->table[i], event->now_us);
-        s_reconsider (self, self->table[i], event->now_us);
+            fence_follow (self, self->table[i]);
+        s_reconsider (self, self->table[i]);
     }
 }

@@ -6,6 +6,6 @@
 
 /*  Takes MESSAGE_peers or MESSAGE_snapshot. An operation that waits for a node that has become
  *  unreachable continues at once, without waiting for the time-out. */
-void ring_updates_take (coordinator_t *self, const event_t *event, effects_t *effects);
+void ring_updates_take (coordinator_t *self, const event_t *event);
 
 #endif

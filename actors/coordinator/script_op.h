@@ -14,11 +14,8 @@
 #include "coordinator_state.h"
 
 /*  Asks the members, or refuses the request. It has views into `operation->request`. */
-step_t script_op_begin (coordinator_t *self, operation_t *operation, const request_t *request,
-                        effects_t *effects);
-step_t script_op_reply (coordinator_t *self, operation_t *operation, message_t *message,
-                        uint64_t now_us, effects_t *effects);
-step_t script_op_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                       effects_t *effects);
+step_t script_op_begin (coordinator_t *self, operation_t *operation, const request_t *request);
+step_t script_op_reply (coordinator_t *self, operation_t *operation, message_t *message);
+step_t script_op_tick (coordinator_t *self, operation_t *operation);
 
 #endif

@@ -38,8 +38,7 @@ bool timestamps_is_needed (const operation_t *operation)
     return operation_writes (operation) && operation->client_op != OP_RESTORE;
 }
 
-step_t timestamps_apply (coordinator_t *self, operation_t *operation, const request_t *request,
-                         effects_t *effects)
+step_t timestamps_apply (coordinator_t *self, operation_t *operation, const request_t *request)
 {
     bool latest = self->settings.policy == POLICY_LAST_WRITE_WINS &&
                   (operation->op == OP_PUT || operation->op == OP_DELETE);
@@ -49,11 +48,10 @@ step_t timestamps_apply (coordinator_t *self, operation_t *operation, const requ
     operation->write.lead_ms = s_lead_ms (self);
     if (HAS (request, request, ttl))
         operation->write.expires_ms = self->time_ms + request->ttl * (uint64_t) 1000;
-    return operation->write.has_changes ? edits_take (self, operation, request, effects)
-                                        : STEP_CONTINUE;
+    return operation->write.has_changes ? edits_take (self, operation, request) : STEP_CONTINUE;
 }
 
-step_t timestamps_review (coordinator_t *self, operation_t *operation, effects_t *effects)
+step_t timestamps_review (coordinator_t *self, operation_t *operation)
 {
     char why[LIMIT_SENTENCE_BYTES];
     request_t request;
@@ -63,7 +61,7 @@ step_t timestamps_review (coordinator_t *self, operation_t *operation, effects_t
     request_decode (operation->request, &request, why, sizeof why); /* it was checked before */
     if (operation->write.has_changes)
         memory_budget_drop (self, operation, &operation->write.value);
-    step_t step = timestamps_apply (self, operation, &request, effects);
+    step_t step = timestamps_apply (self, operation, &request);
     request_clear (&request);
     return step;
 }
@@ -71,7 +69,7 @@ step_t timestamps_review (coordinator_t *self, operation_t *operation, effects_t
 uint64_t timestamps_yield (const coordinator_t *self, const operation_t *operation,
                            const object_t *base)
 {
-    uint64_t age_ms = (self->stepped_us - operation->began_us) / 1000;
+    uint64_t age_ms = (self->now_us - operation->began_us) / 1000;
     backdating_t write = {.context = &operation->write.context,
                           .read_hlc = operation->seen.hlc,
                           .asked_ms = self->time_ms > age_ms ? self->time_ms - age_ms : 0,

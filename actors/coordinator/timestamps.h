@@ -18,10 +18,9 @@ void timestamps_step (coordinator_t *self, const event_t *event);
 bool timestamps_is_needed (const operation_t *operation);
 
 /*  Dates a write whose context is decoded, and takes its changes (edits.h). It may refuse those. */
-step_t timestamps_apply (coordinator_t *self, operation_t *operation, const request_t *request,
-                         effects_t *effects);
+step_t timestamps_apply (coordinator_t *self, operation_t *operation, const request_t *request);
 /*  Repeats timestamps_apply if the cluster's time was corrected while the write waited to begin. */
-step_t timestamps_review (coordinator_t *self, operation_t *operation, effects_t *effects);
+step_t timestamps_review (coordinator_t *self, operation_t *operation);
 
 /*  Returns the time of the versions that a conditional write adds to `base`. Its context must be
  *  chosen. */

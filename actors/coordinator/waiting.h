@@ -14,8 +14,7 @@
 
 /*  Starts the op's own state machine, refuses the operation, or postpones it. An operation in
  *  PHASE_WAITING comes here again when it is due. */
-step_t waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                      effects_t *effects);
+step_t waiting_begin (coordinator_t *self, operation_t *operation);
 
 /*  Takes gossip's report that this node is in no cluster. */
 void waiting_no_cluster (coordinator_t *self, const no_cluster_t *news);

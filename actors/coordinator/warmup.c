@@ -11,42 +11,42 @@
 #define RETRY_US 10000u /* A waiting operation checks this often whether it may begin. */
 #define WORK_SHARE 8u
 
-bool warmup_is_unheard (const coordinator_t *self, uint64_t node, uint64_t now_us)
+bool warmup_is_unheard (const coordinator_t *self, uint64_t node)
 {
     uint32_t age_ms;
     return !ring_reachable (self->ring, node) &&
-           ring_stamp (self->ring, node, now_us, &age_ms).nonce == 0;
+           ring_stamp (self->ring, node, self->now_us, &age_ms).nonce == 0;
 }
 
-bool warmup_is_awaited (const coordinator_t *self, uint64_t node, uint64_t now_us)
+bool warmup_is_awaited (const coordinator_t *self, uint64_t node)
 {
-    return now_us - self->joined_us < FOUND_DOWN_US && warmup_is_unheard (self, node, now_us);
+    return self->now_us - self->joined_us < FOUND_DOWN_US && warmup_is_unheard (self, node);
 }
 
-bool warmup_awaits_owner (const coordinator_t *self, const operation_t *operation, uint64_t now_us)
+bool warmup_awaits_owner (const coordinator_t *self, const operation_t *operation)
 {
     uint64_t since_us =
         operation->began_us > self->joined_us ? operation->began_us : self->joined_us;
-    if (now_us - self->joined_us >= GREETINGS_US || 2 * now_us >= since_us + operation->deadline_us)
+    if (self->now_us - self->joined_us >= GREETINGS_US ||
+        2 * self->now_us >= since_us + operation->deadline_us)
         return false;
     for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
         uint64_t owner = ring_slot (self->ring, operation->partition, slot)->owner;
         if (owner != 0 && quorum_counts (&operation->quorum, slot) &&
-            warmup_is_unheard (self, owner, now_us))
+            warmup_is_unheard (self, owner))
             return true;
     }
     return false;
 }
 
-bool warmup_has_time (const coordinator_t *self, const operation_t *operation, uint64_t now_us)
+bool warmup_has_time (const coordinator_t *self, const operation_t *operation)
 {
     uint64_t work_us = (operation->deadline_us - operation->began_us) / WORK_SHARE;
-    return !self->stopping && now_us + work_us + RETRY_US < operation->deadline_us;
+    return !self->stopping && self->now_us + work_us + RETRY_US < operation->deadline_us;
 }
 
 /*  Whether the start may still bring a node that answers for this slot. */
-static bool s_comes (const coordinator_t *self, const operation_t *operation, const slot_t *row,
-                     uint64_t now_us)
+static bool s_comes (const coordinator_t *self, const operation_t *operation, const slot_t *row)
 {
     size_t members;
     ring_members (self->ring, &members);
@@ -55,13 +55,13 @@ static bool s_comes (const coordinator_t *self, const operation_t *operation, co
                ring_fillable (self->ring, row->partition, row->region);
     if (ring_reachable (self->ring, row->owner))
         return row->phase != SLOT_READY;
-    return warmup_is_awaited (self, row->owner, now_us);
+    return warmup_is_awaited (self, row->owner);
 }
 
-bool warmup_awaits_slots (const coordinator_t *self, const operation_t *operation, uint64_t now_us)
+bool warmup_awaits_slots (const coordinator_t *self, const operation_t *operation)
 {
-    if (now_us - self->joined_us >= WARMUP_US || operation->op == OP_INSPECT ||
-        !warmup_has_time (self, operation, now_us))
+    if (self->now_us - self->joined_us >= WARMUP_US || operation->op == OP_INSPECT ||
+        !warmup_has_time (self, operation))
         return false;
     bool comes = false;
     size_t ready = 0;
@@ -70,7 +70,7 @@ bool warmup_awaits_slots (const coordinator_t *self, const operation_t *operatio
         if (!quorum_counts (&operation->quorum, slot))
             continue;
         ready += row->phase == SLOT_READY && ring_reachable (self->ring, row->owner);
-        comes = comes || s_comes (self, operation, row, now_us);
+        comes = comes || s_comes (self, operation, row);
     }
     if (!comes || operation_reads (operation) || operation->handler->needs_majority)
         return comes && ready < operation->need;
@@ -80,7 +80,7 @@ bool warmup_awaits_slots (const coordinator_t *self, const operation_t *operatio
            (operation->op == OP_ADD && ready == 0);
 }
 
-void warmup_postpone (coordinator_t *self, operation_t *operation, uint64_t now_us)
+void warmup_postpone (coordinator_t *self, operation_t *operation)
 {
     for (size_t i = 0; i < operation->quorum.count; i++)
         fence_expire (self, operation, &operation->quorum.items[i]);
@@ -88,5 +88,5 @@ void warmup_postpone (coordinator_t *self, operation_t *operation, uint64_t now_
         operation_renumber (operation, ++self->generation);
     operation->quorum.count = 0;
     operation->phase = PHASE_WAITING;
-    operation_wake (operation, now_us + RETRY_US);
+    operation_wake (operation, self->now_us + RETRY_US);
 }

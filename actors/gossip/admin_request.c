@@ -49,63 +49,57 @@ static bool s_is_repeated (const gossip_t *self, const entry_t *own, bytes_t see
     return self->admin.joined || (told && (seed.size == 0 || s_may_be_member (self, seed)));
 }
 
-static void s_join (gossip_t *self, const admin_t *admin, effects_t *effects)
+static void s_join (gossip_t *self, const admin_t *admin)
 {
     const entry_t *own =
         self->phase == GOSSIP_SERVING ? cluster_state_find (&self->table, self->node) : NULL;
     if (own != NULL && own->newest.state > MEMBER_UP) {
-        admin_reply (admin->request, STATUS_BAD_REQUEST,
+        admin_reply (self, admin->request, STATUS_BAD_REQUEST,
                      "this node is leaving the cluster; to join again, wait until it has left, "
-                     "then move its data folder aside, and restart it",
-                     effects);
+                     "then move its data folder aside, and restart it");
         return;
     }
     bool merges = admin->merge && gossip_cluster (self) != 0;
     if ((self->phase == GOSSIP_SERVING || self->phase == GOSSIP_DISSOLVING) && !merges) {
         bool done = s_is_repeated (self, own, admin->seed);
-        admin_reply (admin->request, done ? STATUS_OK : STATUS_BAD_REQUEST,
-                     done ? "" : "this node is already a member of the cluster", effects);
+        admin_reply (self, admin->request, done ? STATUS_OK : STATUS_BAD_REQUEST,
+                     done ? "" : "this node is already a member of the cluster");
         return;
     }
     if (merges && self->settings.sharers > 0) {
-        admin_reply (admin->request, STATUS_BAD_REQUEST,
+        admin_reply (self, admin->request, STATUS_BAD_REQUEST,
                      "a node with shards cannot merge: set node/shards = 1, restart it, and "
-                     "restart it again when `cartwheel status` shows one shard",
-                     effects);
+                     "restart it again when `cartwheel status` shows one shard");
         return;
     }
     if (admin->seed.size == 0 && self->settings.seeds_count == 0) {
-        admin_reply (admin->request, STATUS_BAD_REQUEST,
-                     "cluster/seeds is empty: name the gossip endpoint of a member in `seed`",
-                     effects);
+        admin_reply (self, admin->request, STATUS_BAD_REQUEST,
+                     "cluster/seeds is empty: name the gossip endpoint of a member in `seed`");
         return;
     }
     if (admin->seed.size > 0 && !s_is_endpoint (admin->seed)) {
         admin_reply (
-            admin->request, STATUS_BAD_REQUEST,
-            "`seed` is not an endpoint: give the gossip endpoint of a member, as tcp://HOST:PORT",
-            effects);
+            self, admin->request, STATUS_BAD_REQUEST,
+            "`seed` is not an endpoint: give the gossip endpoint of a member, as tcp://HOST:PORT");
         return;
     }
     if (bytes_equal (admin->seed, bytes_text (self->settings.gossip))) {
-        admin_reply (admin->request, STATUS_BAD_REQUEST, "a node cannot join through itself",
-                     effects);
+        admin_reply (self, admin->request, STATUS_BAD_REQUEST, "a node cannot join through itself");
         return;
     }
     if (self->phase == GOSSIP_LOADING || self->phase == GOSSIP_LOOKING) {
-        admin_reply (admin->request, STATUS_UNAVAILABLE, "the node is starting; try again",
-                     effects);
+        admin_reply (self, admin->request, STATUS_UNAVAILABLE, "the node is starting; try again");
         return;
     }
-    admin_reply_join (self, STATUS_UNAVAILABLE, "a later `join` replaced this request", effects);
+    admin_reply_join (self, STATUS_UNAVAILABLE, "a later `join` replaced this request");
     self->admin.join_waits = true;
     self->admin.join_request = admin->request;
     if (merges) {
-        join_merge_begin (self, admin->seed, effects);
+        join_merge_begin (self, admin->seed);
         return;
     }
     self->admin.joined = true;
-    bootstrap_seek (self, admin->seed, effects);
+    bootstrap_seek (self, admin->seed);
 }
 
 /*  Whether the member could take this node's place: any first shard can, unless this region
@@ -141,7 +135,7 @@ static size_t s_later (const gossip_t *self, const member_t *own)
     return later;
 }
 
-void admin_request_stay (gossip_t *self, effects_t *effects)
+void admin_request_stay (gossip_t *self)
 {
     const entry_t *own = cluster_state_find (&self->table, self->node);
     if (own->newest.state != MEMBER_LEAVING || s_stays_another (self)) {
@@ -153,13 +147,13 @@ void admin_request_stay (gossip_t *self, effects_t *effects)
     if (self->now_us - self->admin.all_leaving_us < s_later (self, &own->newest) * STAY_US)
         return;
     gossip_set_state (self, MEMBER_UP);
-    effects_log (effects, LEVEL_WARNING,
+    effects_log (EFFECTS (self), LEVEL_WARNING,
                  "every member was told to leave: this one stays, to keep the data; it can leave "
                  "when another member is up");
 }
 
 /*  Begins a leave. Returns NULL, or why that is not possible. */
-static const char *s_begin_leave (gossip_t *self, const member_t *own, effects_t *effects)
+static const char *s_begin_leave (gossip_t *self, const member_t *own)
 {
     if (own->state > MEMBER_UP)
         return NULL;
@@ -171,7 +165,7 @@ static const char *s_begin_leave (gossip_t *self, const member_t *own, effects_t
                      "replicas REGION=0` first"
                    : "the last member cannot leave: stop the node instead";
     gossip_set_state (self, MEMBER_LEAVING);
-    effects_log (effects, LEVEL_NOTICE,
+    effects_log (EFFECTS (self), LEVEL_NOTICE,
                  "leaving the cluster: its slots go to the other members; stop this node when "
                  "status says that it has left");
     return NULL;
@@ -206,7 +200,7 @@ static bool s_is_too_late (const gossip_t *self, const member_t *own)
 }
 
 /*  Calls a leave off. Returns NULL, or why that is not possible. */
-static const char *s_cancel_leave (gossip_t *self, const member_t *own, effects_t *effects)
+static const char *s_cancel_leave (gossip_t *self, const member_t *own)
 {
     if (own->state <= MEMBER_UP)
         return NULL;
@@ -214,12 +208,12 @@ static const char *s_cancel_leave (gossip_t *self, const member_t *own, effects_
         return "it is too late to call the leave off; when this node has left, it may join again "
                "after you move its data folder aside";
     gossip_set_state (self, MEMBER_UP);
-    effects_log (effects, LEVEL_NOTICE,
+    effects_log (EFFECTS (self), LEVEL_NOTICE,
                  "the leave is called off: this node stays, and gets its slots back");
     return NULL;
 }
 
-void admin_request_steer (gossip_t *self, effects_t *effects)
+void admin_request_steer (gossip_t *self)
 {
     if (self->settings.sharers == 0 || self->settings.shard == 0)
         return;
@@ -227,56 +221,57 @@ void admin_request_steer (gossip_t *self, effects_t *effects)
     const char *reason = shard_duty_why_leave (self);
     if (reason != NULL && own->state <= MEMBER_UP && s_stays_another (self)) {
         gossip_set_state (self, MEMBER_LEAVING);
-        effects_log (effects, LEVEL_NOTICE, "this shard hands over its slots, because %s", reason);
+        effects_log (EFFECTS (self), LEVEL_NOTICE, "this shard hands over its slots, because %s",
+                     reason);
     } else if (reason == NULL && own->state > MEMBER_UP && !s_is_too_late (self, own)) {
         gossip_set_state (self, MEMBER_UP);
-        effects_log (effects, LEVEL_NOTICE,
+        effects_log (EFFECTS (self), LEVEL_NOTICE,
                      "this shard stays, because its node stays, and node/shards includes it");
     }
 }
 
-void admin_request_follow (gossip_t *self, effects_t *effects)
+void admin_request_follow (gossip_t *self)
 {
     const member_t *own = cluster_state_member (&self->table, self->node);
     if (own != NULL && own->version >= self->admin.leave_version)
-        admin_reply_leave (self, STATUS_OK, "", effects);
+        admin_reply_leave (self, STATUS_OK, "");
 }
 
-static void s_leave (gossip_t *self, const admin_t *admin, effects_t *effects)
+static void s_leave (gossip_t *self, const admin_t *admin)
 {
     const entry_t *own =
         gossip_cluster (self) != 0 ? cluster_state_find (&self->table, self->node) : NULL;
     const char *refusal = "this node is not a member";
     if (own != NULL && own->now.node != 0 && own->newest.state <= MEMBER_LEFT)
-        refusal = (admin->cancel ? s_cancel_leave : s_begin_leave) (self, &own->newest, effects);
+        refusal = (admin->cancel ? s_cancel_leave : s_begin_leave) (self, &own->newest);
     if (refusal != NULL) {
-        admin_reply (admin->request, STATUS_BAD_REQUEST, refusal, effects);
+        admin_reply (self, admin->request, STATUS_BAD_REQUEST, refusal);
         return;
     }
-    admin_reply_leave (self, STATUS_UNAVAILABLE, "a later `leave` replaced this request", effects);
+    admin_reply_leave (self, STATUS_UNAVAILABLE, "a later `leave` replaced this request");
     self->admin.leave_waits = true;
     self->admin.leave_request = admin->request;
     self->admin.leave_version = own->newest.version;
-    admin_request_follow (self, effects);
+    admin_request_follow (self);
 }
 
-void admin_request_take (gossip_t *self, const message_t *message, effects_t *effects)
+void admin_request_take (gossip_t *self, const message_t *message)
 {
     const admin_t *admin = &message->admin;
     if (admin->op == OP_CREATE)
-        bootstrap_create (self, admin->request, effects);
+        bootstrap_create (self, admin->request);
     else if (admin->op == OP_JOIN)
-        s_join (self, admin, effects);
+        s_join (self, admin);
     else if (admin->op == OP_LEAVE)
-        s_leave (self, admin, effects);
+        s_leave (self, admin);
     else if (admin->op == OP_REMOVE)
-        removal_vote_ask (self, admin, effects);
+        removal_vote_ask (self, admin);
     else if (admin->op == OP_REPLICAS)
-        replication_factor_ask (self, admin, effects);
+        replication_factor_ask (self, admin);
     else if (admin->op == OP_SPREAD)
-        spread_ask (self, admin, effects);
+        spread_ask (self, admin);
     else if (admin->op == OP_USER || admin->op == OP_SECRET)
-        user_admin_take (self, admin, effects);
+        user_admin_take (self, admin);
     else
-        admin_reply (admin->request, STATUS_BAD_REQUEST, "unknown membership operation", effects);
+        admin_reply (self, admin->request, STATUS_BAD_REQUEST, "unknown membership operation");
 }

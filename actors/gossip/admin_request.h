@@ -19,16 +19,16 @@ typedef struct {
 } pending_admin_t;
 
 /*  A request came from the coordinator here. */
-void admin_request_take (gossip_t *self, const message_t *message, effects_t *effects);
+void admin_request_take (gossip_t *self, const message_t *message);
 
 /*  Answers a waiting `leave` if its row is on disk. Call it after rows have taken effect. */
-void admin_request_follow (gossip_t *self, effects_t *effects);
+void admin_request_follow (gossip_t *self);
 
 /*  Each second: begins or calls off the leave of a further shard, as shard_duty.h wants it. */
-void admin_request_steer (gossip_t *self, effects_t *effects);
+void admin_request_steer (gossip_t *self);
 /*  Each second: if all members leave, none could take their data, so one of them stays. It is the
  *  last one that was told to leave, by the order in all rows. If that one is not UP again in
  *  time, the one before it stays. */
-void admin_request_stay (gossip_t *self, effects_t *effects);
+void admin_request_stay (gossip_t *self);
 
 #endif

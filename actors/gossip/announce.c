@@ -35,17 +35,17 @@ bool announce_is_late (const gossip_t *self)
            self->announce.heard != failure_detector_heard (&self->detector);
 }
 
-void announce_ring (gossip_t *self, effects_t *effects)
+void announce_ring (gossip_t *self)
 {
     self->announce.sequence++;
     self->announce.ring_due = false;
     self->announce.heard = failure_detector_heard (&self->detector);
     self->announce.heard_near = s_heard_near (self);
     memset (self->announce.seen, 0, sizeof self->announce.seen);
-    announce_again (self, effects);
+    announce_again (self);
 }
 
-void announce_none (gossip_t *self, effects_t *effects)
+void announce_none (gossip_t *self)
 {
     self->announce.sequence++;
     for (size_t i = 0; i < LISTENERS; i++) {
@@ -55,7 +55,7 @@ void announce_none (gossip_t *self, effects_t *effects)
         snapshot->identity.node = self->node;
         snapshot->identity.partitions = self->settings.partitions;
         snapshot->identity.n = self->settings.n;
-        effects_send_here (effects, s_listeners[i], &message);
+        effects_send_here (EFFECTS (self), s_listeners[i], &message);
     }
 }
 
@@ -77,7 +77,7 @@ static message_t *s_snapshot (const gossip_t *self)
     return message;
 }
 
-void announce_again (gossip_t *self, effects_t *effects)
+void announce_again (gossip_t *self)
 {
     self->announce.ring_us = self->now_us;
     message_t *original = NULL;
@@ -87,7 +87,7 @@ void announce_again (gossip_t *self, effects_t *effects)
         if (original == NULL)
             original = s_snapshot (self);
         message_t *message = message_share_slots (original);
-        effects_send_here (effects, s_listeners[i], &message);
+        effects_send_here (EFFECTS (self), s_listeners[i], &message);
     }
     message_destroy (&original);
 }
@@ -106,7 +106,7 @@ static void s_note_risks (const gossip_t *self, peer_status_t *peer)
         peer->too_many_down || removal_vote_count_lost (self, peer->node, self->node) > 0;
 }
 
-void announce_peers (gossip_t *self, effects_t *effects)
+void announce_peers (gossip_t *self)
 {
     const failure_detector_t *detector = &self->detector;
     self->announce.peers_due = false;
@@ -150,20 +150,20 @@ void announce_peers (gossip_t *self, effects_t *effects)
             message->peers.cutoff_ms = self->drain.cutoff_ms;
         message->peers.purged_promise_us = self->store.purged_promise_us;
         message->peers.returning = self->announce.returning;
-        effects_send_here (effects, s_listeners[i], &message);
+        effects_send_here (EFFECTS (self), s_listeners[i], &message);
     }
     self->announce.returning = false;
 }
 
-void announce_peers_late (gossip_t *self, effects_t *effects)
+void announce_peers_late (gossip_t *self)
 {
     if (self->announce.peers_due && self->now_us >= self->announce.peers_us)
-        announce_peers (self, effects);
+        announce_peers (self);
 }
 
 /* ---- events ---- */
 
-void announce_changes (gossip_t *self, effects_t *effects)
+void announce_changes (gossip_t *self)
 {
     const watched_peer_t *peer;
     while ((peer = failure_detector_change (&self->detector))) {
@@ -176,13 +176,13 @@ void announce_changes (gossip_t *self, effects_t *effects)
         GIVE (peer_event, &event, time, self->wall_ms);
         GIVE (peer_event, &event, peer, bytes_lend (member->name));
         GIVE (peer_event, &event, reachable, peer->reachable);
-        effects_publish (effects, "peer", &peer_event_schema, &event);
-        effects_log (effects, LEVEL_NOTICE, "%.*s %s", HELLO_TEXT (member->name),
+        effects_publish (EFFECTS (self), "peer", &peer_event_schema, &event);
+        effects_log (EFFECTS (self), LEVEL_NOTICE, "%.*s %s", HELLO_TEXT (member->name),
                      peer->reachable ? "answers" : "does not answer");
     }
 }
 
-void announce_members (const gossip_t *self, const member_list_t *rows, effects_t *effects)
+void announce_members (gossip_t *self, const member_list_t *rows)
 {
     for (size_t i = 0; i < rows->count; i++) {
         const member_t *row = &rows->items[i];
@@ -194,8 +194,8 @@ void announce_members (const gossip_t *self, const member_list_t *rows, effects_
         GIVE (member_event, &event, time, self->wall_ms);
         GIVE (member_event, &event, member, bytes_lend (row->name));
         GIVE (member_event, &event, state, bytes_text (member_state_name (row->state)));
-        effects_publish (effects, "member", &member_event_schema, &event);
-        effects_log (effects, LEVEL_NOTICE, "%.*s %s %s", HELLO_TEXT (row->name),
+        effects_publish (EFFECTS (self), "member", &member_event_schema, &event);
+        effects_log (EFFECTS (self), LEVEL_NOTICE, "%.*s %s %s", HELLO_TEXT (row->name),
                      row->state == MEMBER_LEFT ? "has" : "is", member_state_name (row->state));
     }
 }

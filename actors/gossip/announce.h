@@ -20,23 +20,23 @@ typedef struct {
 } announce_t;
 
 /*  Sends each actor a snapshot with a new sequence number. */
-void announce_ring (gossip_t *self, effects_t *effects);
+void announce_ring (gossip_t *self);
 
 /*  Sends each actor a ring without members or owners, because this node is in no cluster.
  *  Operations under way end as if all members had left. */
-void announce_none (gossip_t *self, effects_t *effects);
+void announce_none (gossip_t *self);
 /*  Sends the newest snapshot to the actors that have not confirmed it. */
-void announce_again (gossip_t *self, effects_t *effects);
+void announce_again (gossip_t *self);
 /*  An actor confirms a snapshot. */
 void announce_seen (gossip_t *self, role_id_t role, uint64_t sequence);
 /*  Sends the actors `peers`: which members are reachable, and the newest stamp of each. */
-void announce_peers (gossip_t *self, effects_t *effects);
+void announce_peers (gossip_t *self);
 /*  Sends `peers` if it has changed, after a pause that grows with the number of peers. */
-void announce_peers_late (gossip_t *self, effects_t *effects);
+void announce_peers_late (gossip_t *self);
 /*  Publishes the peers that became reachable or unreachable, and marks `peers` as changed. */
-void announce_changes (gossip_t *self, effects_t *effects);
+void announce_changes (gossip_t *self);
 /*  Publishes the members whose state in `rows` differs from that in effect. */
-void announce_members (const gossip_t *self, const member_list_t *rows, effects_t *effects);
+void announce_members (gossip_t *self, const member_list_t *rows);
 
 /*  Whether the actors need a new ring, although no row has changed. */
 bool announce_is_late (const gossip_t *self);

@@ -104,20 +104,19 @@ bool gossip_may_complain (gossip_t *self, bytes_t whom)
     return true;
 }
 
-void gossip_send (const gossip_t *self, uint64_t node, bytes_t endpoint, message_t **message_p,
-                  effects_t *effects)
+void gossip_send (gossip_t *self, uint64_t node, bytes_t endpoint, message_t **message_p)
 {
     const member_t *member = cluster_state_member (&self->table, node);
     if (member != NULL && (endpoint.size == 0 || bytes_equal (endpoint, member->gossip)))
-        effects_send (effects, (address_t){.node = node, .role = ROLE_GOSSIP}, message_p);
+        effects_send (EFFECTS (self), (address_t){.node = node, .role = ROLE_GOSSIP}, message_p);
     else
-        effects_send_endpoint (effects, endpoint, message_p);
+        effects_send_endpoint (EFFECTS (self), endpoint, message_p);
 }
 
-void gossip_halt (gossip_t *self, effects_t *effects, const char *sentence)
+void gossip_halt (gossip_t *self, const char *sentence)
 {
     self->phase = GOSSIP_HALTED;
-    effects_halt (effects, "%s", sentence);
+    effects_halt (EFFECTS (self), "%s", sentence);
 }
 
 void gossip_set_state (gossip_t *self, member_state_t state)
@@ -141,21 +140,21 @@ void gossip_serve (gossip_t *self)
 
 /* ---- to the replica ---- */
 
-void gossip_ask_stats (gossip_t *self, effects_t *effects)
+void gossip_ask_stats (gossip_t *self)
 {
     message_t *stats = message_new (MESSAGE_store_stats);
     stats->store_stats.request = self->store.request = ++self->request;
-    effects_send_here (effects, ROLE_REPLICA, &stats);
+    effects_send_here (EFFECTS (self), ROLE_REPLICA, &stats);
 }
 
-void gossip_persist (gossip_t *self, message_t **persist_p, effects_t *effects)
+void gossip_persist (gossip_t *self, message_t **persist_p)
 {
     assert (self->persist.in_flight == NULL);
     self->persist.in_flight = *persist_p;
     *persist_p = NULL;
     self->persist.in_flight->persist_rows.request = ++self->request;
     message_t *copy = message_copy (self->persist.in_flight);
-    effects_send_here (effects, ROLE_REPLICA, &copy);
+    effects_send_here (EFFECTS (self), ROLE_REPLICA, &copy);
 }
 
 bool gossip_has_weak_answers (const gossip_t *self)

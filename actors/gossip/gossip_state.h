@@ -69,7 +69,8 @@ struct gossip {
     uint64_t sender_nonce; /* of the message that this step handles; or 0 */
     const greet_t *greet;  /* the message of this step, while join_greet answers it; else NULL */
     bytes_t public_key;    /* this node's; empty without CURVE */
-    uint64_t now_us;       /* of this step */
+    uint64_t now_us;       /* The time of the present step, on the steady clock. */
+    effects_t *effects;    /* The list of the present step; see EFFECTS. */
     uint64_t wall_ms;
     uint64_t started_us;
     uint64_t returned_us; /* its restart, or the end of its last pause (detector/hint_news.h) */
@@ -152,18 +153,17 @@ bool gossip_may_complain (gossip_t *self, bytes_t whom);
 
 /*  Sends to the gossip actor of a member. `endpoint` counts if it is another one than in the
  *  member's row, or if the table has no such member. Takes the message. */
-void gossip_send (const gossip_t *self, uint64_t node, bytes_t endpoint, message_t **message_p,
-                  effects_t *effects);
+void gossip_send (gossip_t *self, uint64_t node, bytes_t endpoint, message_t **message_p);
 /*  Ends the node, with a sentence that says why. */
-void gossip_halt (gossip_t *self, effects_t *effects, const char *sentence);
+void gossip_halt (gossip_t *self, const char *sentence);
 /*  Gives this node's own row its next state. The row waits for the next `persist_rows`. */
 void gossip_set_state (gossip_t *self, member_state_t state);
 /*  The table is filled: this node is a member as soon as the next `persist_rows` is answered. */
 void gossip_serve (gossip_t *self);
 
 /*  Asks the replica whether this node holds a record. */
-void gossip_ask_stats (gossip_t *self, effects_t *effects);
+void gossip_ask_stats (gossip_t *self);
 /*  Sends a `persist_rows` to the replica, and takes it. None may be in flight. */
-void gossip_persist (gossip_t *self, message_t **persist_p, effects_t *effects);
+void gossip_persist (gossip_t *self, message_t **persist_p);
 
 #endif

@@ -141,7 +141,7 @@ void hello_fill (const gossip_t *self, hello_t *hello)
     hello->overlaps = second_cluster_tell (self);
 }
 
-static void s_greet (const gossip_t *self, bytes_t endpoint, size_t seed, effects_t *effects)
+static void s_greet (gossip_t *self, bytes_t endpoint, size_t seed)
 {
     if (gossip_is_own (self, endpoint))
         return;
@@ -149,18 +149,18 @@ static void s_greet (const gossip_t *self, bytes_t endpoint, size_t seed, effect
     hello_fill (self, &message->greet.hello);
     message->greet.seed = (uint8_t) seed;
     message->greet.polls = gossip_cluster (self) == 0 && seed_poll_is_open (self);
-    effects_send_endpoint (effects, endpoint, &message);
+    effects_send_endpoint (EFFECTS (self), endpoint, &message);
 }
 
-void hello_greet (const gossip_t *self, bytes_t endpoint, effects_t *effects)
+void hello_greet (gossip_t *self, bytes_t endpoint)
 {
-    s_greet (self, endpoint, 0, effects);
+    s_greet (self, endpoint, 0);
 }
 
-void hello_greet_seed (const gossip_t *self, size_t index, effects_t *effects)
+void hello_greet_seed (gossip_t *self, size_t index)
 {
     bytes_t seed = bytes_text (self->settings.seeds[index]);
-    s_greet (self, seed, gossip_had_endpoint (self, seed) ? 0 : index + 1, effects);
+    s_greet (self, seed, gossip_had_endpoint (self, seed) ? 0 : index + 1);
 }
 
 static bool s_is_member_at (const gossip_t *self, bytes_t client)
@@ -173,13 +173,13 @@ static bool s_is_member_at (const gossip_t *self, bytes_t client)
     return false;
 }
 
-void hello_greet_hosts (const gossip_t *self, effects_t *effects)
+void hello_greet_hosts (gossip_t *self)
 {
     for (size_t i = 0; i < self->settings.join_hosts_count; i++) {
         bytes_t host = bytes_text (self->settings.join_hosts[i]);
         char gossip[ENDPOINT_TEXT_BYTES];
         if (!s_is_member_at (self, host) && endpoint_shift (host, GOSSIP_PORT_OFFSET, gossip))
-            hello_greet (self, bytes_text (gossip), effects);
+            hello_greet (self, bytes_text (gossip));
     }
 }
 
@@ -203,18 +203,17 @@ static uint8_t s_polled_seed (const gossip_t *self)
 
 /*  Sends the answer to a hello. The greeting of an outsider is answered over its own connection,
  *  because its advertised name may be stale, or mean another machine here. */
-static void s_reply (const gossip_t *self, const hello_t *hello, message_t **message_p,
-                     effects_t *effects)
+static void s_reply (gossip_t *self, const hello_t *hello, message_t **message_p)
 {
     bool outsider = hello->cluster != 0 ? hello->cluster != self->table.identity.cluster
                                         : bootstrap_guard_outlook (hello) != OUTLOOK_UNSURE;
     if (self->greet != NULL && outsider)
-        effects_send_back (effects, hello->gossip, message_p);
+        effects_send_back (EFFECTS (self), hello->gossip, message_p);
     else
-        effects_send_endpoint (effects, hello->gossip, message_p);
+        effects_send_endpoint (EFFECTS (self), hello->gossip, message_p);
 }
 
-void hello_answer (const gossip_t *self, const hello_t *hello, effects_t *effects)
+void hello_answer (gossip_t *self, const hello_t *hello)
 {
     message_t *message = message_new (MESSAGE_greeting);
     greeting_t *greeting = &message->greeting;
@@ -233,11 +232,10 @@ void hello_answer (const gossip_t *self, const hello_t *hello, effects_t *effect
         greeting->slotless = shard_duty_vouches (self, &entry->newest);
     }
     greeting->seed = s_polled_seed (self);
-    s_reply (self, hello, &message, effects);
+    s_reply (self, hello, &message);
 }
 
-static void s_send_refusal (const gossip_t *self, const hello_t *hello, bool final, const char *why,
-                            effects_t *effects)
+static void s_send_refusal (gossip_t *self, const hello_t *hello, bool final, const char *why)
 {
     message_t *message = message_new (MESSAGE_refusal);
     hello_fill (self, &message->refusal.hello);
@@ -245,25 +243,24 @@ static void s_send_refusal (const gossip_t *self, const hello_t *hello, bool fin
     message->refusal.final = final;
     message->refusal.nonce = self->sender_nonce;
     message->refusal.seed = s_polled_seed (self);
-    s_reply (self, hello, &message, effects);
+    s_reply (self, hello, &message);
 }
 
-void hello_log_refusal (gossip_t *self, const hello_t *hello, const char *why, effects_t *effects)
+void hello_log_refusal (gossip_t *self, const hello_t *hello, const char *why)
 {
     if (gossip_may_complain (self, hello->gossip))
-        effects_log (effects, LEVEL_WARNING, "refused %.*s (%.*s): %s", HELLO_TEXT (hello->name),
-                     HELLO_TEXT (hello->gossip), why);
+        effects_log (EFFECTS (self), LEVEL_WARNING, "refused %.*s (%.*s): %s",
+                     HELLO_TEXT (hello->name), HELLO_TEXT (hello->gossip), why);
 }
 
-void hello_refuse (gossip_t *self, const hello_t *hello, bool final, const char *why,
-                   effects_t *effects)
+void hello_refuse (gossip_t *self, const hello_t *hello, bool final, const char *why)
 {
-    hello_log_refusal (self, hello, why, effects);
-    s_send_refusal (self, hello, final, why, effects);
+    hello_log_refusal (self, hello, why);
+    s_send_refusal (self, hello, final, why);
 }
 
-void hello_unknown (const gossip_t *self, const hello_t *hello, effects_t *effects)
+void hello_unknown (gossip_t *self, const hello_t *hello)
 {
     s_send_refusal (self, hello, false,
-                    "this node does not know the sender as a member: it must join first", effects);
+                    "this node does not know the sender as a member: it must join first");
 }

@@ -25,14 +25,13 @@ typedef struct {
     gossip_t *gossip;
     uint64_t node;
     bytes_t endpoint;
-    effects_t *effects;
     message_t *message; /* NULL: no row yet */
 } row_batch_t;
 
 static void s_dispatch (row_batch_t *self)
 {
     if (self->message != NULL)
-        gossip_send (self->gossip, self->node, self->endpoint, &self->message, self->effects);
+        gossip_send (self->gossip, self->node, self->endpoint, &self->message);
 }
 
 static rows_t *s_open (row_batch_t *self)
@@ -129,17 +128,17 @@ static message_t *s_digest (gossip_t *self, bool answer, bool unheard)
     return message;
 }
 
-void push_digest (gossip_t *self, uint64_t node, bytes_t endpoint, bool answer, effects_t *effects)
+void push_digest (gossip_t *self, uint64_t node, bytes_t endpoint, bool answer)
 {
     const watched_peer_t *peer = failure_detector_find (&self->detector, node);
     message_t *message = s_digest (self, answer, peer != NULL && !peer->heard);
-    gossip_send (self, node, endpoint, &message, effects);
+    gossip_send (self, node, endpoint, &message);
 }
 
-void push_ask_table (gossip_t *self, uint64_t node, effects_t *effects)
+void push_ask_table (gossip_t *self, uint64_t node)
 {
     message_t *message = s_digest (self, false, true);
-    gossip_send (self, node, bytes_view (NULL, 0), &message, effects);
+    gossip_send (self, node, bytes_view (NULL, 0), &message);
 }
 
 /*  Whether this second has an extra greeting. A large cluster as a whole sends one a second,
@@ -150,7 +149,7 @@ static bool s_greets (gossip_t *self)
 }
 
 /*  Greets one of the seeds, other than this node. */
-static void s_greet_seed (gossip_t *self, effects_t *effects)
+static void s_greet_seed (gossip_t *self)
 {
     const settings_t *settings = &self->settings;
     size_t others[LIMIT_SEEDS_COUNT];
@@ -159,11 +158,11 @@ static void s_greet_seed (gossip_t *self, effects_t *effects)
         if (!gossip_is_own (self, bytes_text (settings->seeds[i])))
             others[count++] = i;
     if (count > 0)
-        hello_greet_seed (self, others[rng_below (&self->rng, count)], effects);
+        hello_greet_seed (self, others[rng_below (&self->rng, count)]);
 }
 
 /*  Sends digests to members that have not shown their tables. */
-static void s_ask_unheard (gossip_t *self, effects_t *effects)
+static void s_ask_unheard (gossip_t *self)
 {
     const failure_detector_t *detector = &self->detector;
     size_t first = detector->count > 0 ? (size_t) rng_below (&self->rng, detector->count) : 0;
@@ -172,14 +171,14 @@ static void s_ask_unheard (gossip_t *self, effects_t *effects)
         const watched_peer_t *peer = &detector->items[(first + i) % detector->count];
         if (peer->heard || s_who (peer) == WHO_DOWN)
             continue;
-        push_digest (self, peer->node, bytes_view (NULL, 0), false, effects);
+        push_digest (self, peer->node, bytes_view (NULL, 0), false);
         asked++;
     }
 }
 
 /*  Greets members that are down. One may be back with an empty folder, while all its seeds are
  *  down. A member that answers late needs no greeting. */
-static void s_greet_down (gossip_t *self, size_t max, effects_t *effects)
+static void s_greet_down (gossip_t *self, size_t max)
 {
     bool *marked = memory_new (self->detector.count, sizeof *marked);
     for (size_t i = 0; i < self->detector.count; i++)
@@ -189,14 +188,14 @@ static void s_greet_down (gossip_t *self, size_t max, effects_t *effects)
         if (peer == NULL)
             break;
         marked[peer - self->detector.items] = true;
-        hello_greet (self, cluster_state_member (&self->table, peer->node)->gossip, effects);
+        hello_greet (self, cluster_state_member (&self->table, peer->node)->gossip);
     }
     free (marked);
 }
 
 /*  Greets a removed member. It may run on the other side of a partition, and have removed this
  *  node. The greetings tell both sides which removal stands. */
-static void s_greet_removed (gossip_t *self, bool alone, effects_t *effects)
+static void s_greet_removed (gossip_t *self, bool alone)
 {
     const member_t *chosen = NULL;
     uint64_t seen = 0;
@@ -206,10 +205,10 @@ static void s_greet_removed (gossip_t *self, bool alone, effects_t *effects)
             chosen = row;
     }
     if (chosen != NULL && (alone || s_greets (self)))
-        hello_greet (self, chosen->gossip, effects);
+        hello_greet (self, chosen->gossip);
 }
 
-void push_beat (gossip_t *self, effects_t *effects)
+void push_beat (gossip_t *self)
 {
     const watched_peer_t *peer = s_pick (self, WHO_REACHABLE, NULL);
     if (peer == NULL)
@@ -224,16 +223,16 @@ void push_beat (gossip_t *self, effects_t *effects)
         pauses |= second < 3 && s_pick (self, WHO_DOWN, NULL) != NULL;
     }
     if (peer != NULL && peer->heard && !pauses)
-        push_digest (self, peer->node, bytes_view (NULL, 0), false, effects);
+        push_digest (self, peer->node, bytes_view (NULL, 0), false);
     if (!pauses)
-        s_ask_unheard (self, effects);
-    s_greet_down (self, greetings, effects);
+        s_ask_unheard (self);
+    s_greet_down (self, greetings);
     if (self->settings.join_hosts_count > 0 && !failure_detector_all_reachable (&self->detector) &&
         (alone || !failure_detector_large (&self->detector) || s_greets (self)))
-        hello_greet_hosts (self, effects);
+        hello_greet_hosts (self);
     if (alone || s_greets (self))
-        s_greet_seed (self, effects);
-    s_greet_removed (self, alone, effects);
+        s_greet_seed (self);
+    s_greet_removed (self, alone);
 }
 
 /*  The digest's entry for a node; zeros: there is none. A digest is sorted. If it is not, some rows
@@ -322,13 +321,11 @@ static bool s_put_groups (row_batch_t *batch, const digest_t *digest)
     return any;
 }
 
-void push_missing (gossip_t *self, const message_t *message, effects_t *effects)
+void push_missing (gossip_t *self, const message_t *message)
 {
     const digest_t *digest = &message->digest;
-    row_batch_t batch = {.gossip = self,
-                         .node = message->from.node,
-                         .endpoint = digest->hello.gossip,
-                         .effects = effects};
+    row_batch_t batch = {
+        .gossip = self, .node = message->from.node, .endpoint = digest->hello.gossip};
     bool lacking = s_lacking (self, digest), differs = lacking;
     for (size_t i = 0; i < self->table.members_count; i++) {
         const member_t *row = &self->table.members[i].now;
@@ -347,15 +344,15 @@ void push_missing (gossip_t *self, const message_t *message, effects_t *effects)
                                  failure_detector_sent_us (&self->detector, message->from.node,
                                                            &message->origin, self->now_us));
     if ((differs || digest->unheard) && !digest->answer && !(groups && overdrawn))
-        push_digest (self, message->from.node, digest->hello.gossip, true, effects);
+        push_digest (self, message->from.node, digest->hello.gossip, true);
 }
 
 /* ---- pushes ---- */
 
 static void s_push_to (gossip_t *self, uint64_t node, const member_list_t *members,
-                       const bool *partitions, effects_t *effects)
+                       const bool *partitions)
 {
-    row_batch_t batch = {.gossip = self, .node = node, .effects = effects};
+    row_batch_t batch = {.gossip = self, .node = node};
     for (size_t i = 0; i < members->count; i++) {
         const member_t *row = cluster_state_member (&self->table, members->items[i].node);
         if (row != NULL)
@@ -375,10 +372,10 @@ static int s_by_node (const void *a, const void *b)
     return (one->partition > other->partition) - (one->partition < other->partition);
 }
 
-void push_partitions (gossip_t *self, push_t *pushes, size_t count, effects_t *effects)
+void push_partitions (gossip_t *self, push_t *pushes, size_t count)
 {
     qsort (pushes, count, sizeof *pushes, s_by_node);
-    row_batch_t batch = {.gossip = self, .effects = effects};
+    row_batch_t batch = {.gossip = self};
     for (size_t i = 0; i < count; i++) {
         if (pushes[i].node != batch.node)
             s_dispatch (&batch);
@@ -390,7 +387,7 @@ void push_partitions (gossip_t *self, push_t *pushes, size_t count, effects_t *e
 }
 
 void push_changes (gossip_t *self, const member_list_t *members, const slot_list_t *slots,
-                   const slot_list_t *empty_moves, effects_t *effects)
+                   const slot_list_t *empty_moves)
 {
     if (members->count + slots->count + empty_moves->count == 0 || self->detector.count == 0 ||
         self->incarnation.unconfirmed) /* its new row would hide that the folder is older */
@@ -408,7 +405,7 @@ void push_changes (gossip_t *self, const member_list_t *members, const slot_list
         if (peer == NULL)
             break;
         marked[peer - self->detector.items] = true;
-        s_push_to (self, peer->node, members, partitions, effects);
+        s_push_to (self, peer->node, members, partitions);
     }
     free (marked);
     free (partitions);

@@ -23,7 +23,7 @@ void removal_enter (gossip_t *self, uint64_t node)
 
 /* ---- removed members ---- */
 
-void removal_succeed (gossip_t *self, effects_t *effects)
+void removal_succeed (gossip_t *self)
 {
     for (size_t i = 0; i < self->table.members_count; i++) {
         const member_t *row = &self->table.members[i].newest;
@@ -34,11 +34,10 @@ void removal_succeed (gossip_t *self, effects_t *effects)
             !cluster_state_active (&self->table, self->node) || peer == NULL || !peer->settled ||
             peer->reachable) /* it may have moved to another endpoint */
             continue;
-        if (!self->settings.lose_data &&
-            last_copy_count (self, row->node, self->started_us, effects) > 0)
+        if (!self->settings.lose_data && last_copy_count (self, row->node, self->started_us) > 0)
             continue;
         removal_enter (self, row->node);
-        effects_log (effects, LEVEL_NOTICE,
+        effects_log (EFFECTS (self), LEVEL_NOTICE,
                      "%s was a member before, with a data folder that is now lost; removing that "
                      "old member from the cluster",
                      self->settings.name);
@@ -59,19 +58,19 @@ void removal_explain (uint8_t shard, const char *data, char *why)
                   data, shard + 1u);
 }
 
-void removal_halt (gossip_t *self, const char *data, effects_t *effects)
+void removal_halt (gossip_t *self, const char *data)
 {
     char why[LIMIT_SENTENCE_BYTES];
     removal_explain (self->settings.shard, data, why);
-    gossip_halt (self, effects, why);
+    gossip_halt (self, why);
 }
 
-bool removal_ends (gossip_t *self, effects_t *effects)
+bool removal_ends (gossip_t *self)
 {
     const member_t *own = cluster_state_member (&self->table, self->node);
     if (own == NULL || own->state != MEMBER_REMOVED)
         return false;
-    removal_halt (self, REMOVAL_LAST_COPY, effects);
+    removal_halt (self, REMOVAL_LAST_COPY);
     return true;
 }
 
@@ -88,7 +87,7 @@ static void s_learn (gossip_t *self, const member_list_t *rows)
     cluster_state_judge (&self->table);
 }
 
-bool removal_outlived (gossip_t *self, const greeting_t *greeting, effects_t *effects)
+bool removal_outlived (gossip_t *self, const greeting_t *greeting)
 {
     const hello_t *hello = &greeting->hello;
     const member_list_t *you = &greeting->you;
@@ -101,46 +100,46 @@ bool removal_outlived (gossip_t *self, const greeting_t *greeting, effects_t *ef
     if (cluster_state_find (&self->table, self->node)->newest.state >= MEMBER_LEFT)
         return false;
     if (gossip_may_complain (self, hello->name)) {
-        effects_log (effects, LEVEL_WARNING,
+        effects_log (EFFECTS (self), LEVEL_WARNING,
                      "%.*s (%.*s) was told to remove this node while the network was split; that "
                      "removal is ignored, because it conflicts with an earlier one",
                      HELLO_TEXT (hello->name), HELLO_TEXT (hello->gossip));
-        hello_answer (self, hello, effects);
+        hello_answer (self, hello);
     }
     return true;
 }
 
-bool removal_refuse (gossip_t *self, const hello_t *hello, effects_t *effects)
+bool removal_refuse (gossip_t *self, const hello_t *hello)
 {
     if (!cluster_state_gone (&self->table, hello->node))
         return false;
     bool left = cluster_state_member (&self->table, hello->node)->state == MEMBER_LEFT;
     if (left && gossip_may_complain (self, hello->gossip))
-        effects_log (effects, LEVEL_INFO,
+        effects_log (EFFECTS (self), LEVEL_INFO,
                      "%.*s (%.*s) has left the cluster, but still runs: it can be stopped",
                      HELLO_TEXT (hello->name), HELLO_TEXT (hello->gossip));
     else if (!left && gossip_may_complain (self, hello->gossip))
-        effects_log (effects, LEVEL_WARNING,
+        effects_log (EFFECTS (self), LEVEL_WARNING,
                      "refused %.*s (%.*s): it was removed from the cluster; its own log says how "
                      "it can join again",
                      HELLO_TEXT (hello->name), HELLO_TEXT (hello->gossip));
-    hello_answer (self, hello, effects); /* its row says that it was removed or has left */
+    hello_answer (self, hello); /* its row says that it was removed or has left */
     return true;
 }
 
 /* ---- partitions that are lost ---- */
 
-static void s_complain (gossip_t *self, size_t lost, effects_t *effects)
+static void s_complain (gossip_t *self, size_t lost)
 {
     if (gossip_may_complain (self, bytes_text ("lost")))
-        effects_log (effects, LEVEL_ERROR,
+        effects_log (EFFECTS (self), LEVEL_ERROR,
                      "no remaining member has a copy of %zu partitions; they will be declared lost "
                      "when all members answer. Start those that are down; remove a member only if "
                      "it will never return",
                      lost);
 }
 
-static void s_name (const uint32_t *partitions, size_t count, effects_t *effects)
+static void s_name (gossip_t *self, const uint32_t *partitions, size_t count)
 {
     char names[LIMIT_SENTENCE_BYTES / 2];
     size_t used = 0, named = 0;
@@ -149,13 +148,13 @@ static void s_name (const uint32_t *partitions, size_t count, effects_t *effects
                                    named == 0 ? "" : ", ", partitions[named]);
     if (named < count)
         snprintf (names + used, sizeof names - used, " and %zu more", count - named);
-    effects_log (effects, LEVEL_ERROR,
+    effects_log (EFFECTS (self), LEVEL_ERROR,
                  "all owners of partitions %s were removed: their data is lost, and these "
                  "partitions are now empty; restore it from a backup if there is one",
                  names);
 }
 
-void removal_give_up (gossip_t *self, placement_t *plan, effects_t *effects)
+void removal_give_up (gossip_t *self, placement_t *plan)
 {
     if (!self->placement.lost && plan->lost > 0)
         /* a slot may just have moved to another member */
@@ -165,7 +164,7 @@ void removal_give_up (gossip_t *self, placement_t *plan, effects_t *effects)
         return;
     if (!failure_detector_heard (&self->detector) ||
         !failure_detector_all_reachable (&self->detector)) {
-        s_complain (self, plan->lost, effects);
+        s_complain (self, plan->lost);
         return;
     }
     uint32_t *partitions = memory_new (plan->lost, sizeof *partitions);
@@ -175,6 +174,6 @@ void removal_give_up (gossip_t *self, placement_t *plan, effects_t *effects)
     if (plan->assigned.count > before && self->persist.in_flight == NULL &&
         self->now_us >= self->placement.quiet_us &&
         cluster_state_takes_slot (&self->table, &plan->assigned.items[before]))
-        s_name (partitions, count, effects);
+        s_name (self, partitions, count);
     free (partitions);
 }

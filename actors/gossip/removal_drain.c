@@ -59,7 +59,7 @@ static const member_t *s_host (const gossip_t *self)
     return host != NULL ? host : s_restored (self);
 }
 
-bool removal_drain_begin (gossip_t *self, effects_t *effects)
+bool removal_drain_begin (gossip_t *self)
 {
     removal_drain_t *drain = &self->drain;
     const member_t *own = cluster_state_member (&self->table, self->node);
@@ -70,25 +70,25 @@ bool removal_drain_begin (gossip_t *self, effects_t *effects)
         return false;
     if (drain->whole_us == 0 ||
         self->now_us - drain->whole_us >= 1000000ull * self->settings.grace_s / 2) {
-        effects_log (effects, LEVEL_WARNING,
+        effects_log (EFFECTS (self), LEVEL_WARNING,
                      "this node's data is not handed over, because deleted keys might return: the "
                      "node was cut off for too long, or has not been connected for long enough");
         return false;
     }
-    effects_log (effects, LEVEL_WARNING,
+    effects_log (EFFECTS (self), LEVEL_WARNING,
                  "this node was removed from the cluster while it ran: it hands over its data "
                  "through %.*s, and then stops",
                  HELLO_TEXT (host->name));
     bytes_t seed = bytes_copy (host->gossip.data, host->gossip.size);
     bootstrap_forget (self);
     self->node = rng_id (&self->rng);
-    announce_none (self, effects);
+    announce_none (self);
     drain->draining = true;
     self->settings.weight = MIN_WEIGHT;
     drain->until_us = self->now_us + PATIENCE_US;
     /* the folder says that the node is removed, until a member admits it */
     self->bootstrap.identified = true;
-    bootstrap_seek (self, seed, effects);
+    bootstrap_seek (self, seed);
     bytes_clear (&seed);
     return true;
 }
@@ -111,15 +111,15 @@ void removal_drain_enter (gossip_t *self)
     self->drain.until_us = 0;
 }
 
-bool removal_drain_refused (gossip_t *self, effects_t *effects)
+bool removal_drain_refused (gossip_t *self)
 {
     if (!self->drain.draining)
         return false;
-    removal_halt (self, "no member has taken over its data: " REMOVAL_LAST_COPY, effects);
+    removal_halt (self, "no member has taken over its data: " REMOVAL_LAST_COPY);
     return true;
 }
 
-void removal_drain_beat (gossip_t *self, effects_t *effects)
+void removal_drain_beat (gossip_t *self)
 {
     removal_drain_t *drain = &self->drain;
     if (!drain->draining) {
@@ -134,7 +134,7 @@ void removal_drain_beat (gossip_t *self, effects_t *effects)
     if (drain->until_us == 0 || self->now_us < drain->until_us)
         return;
     if (left)
-        removal_halt (self, "has handed over all its data", effects);
+        removal_halt (self, "has handed over all its data");
     else if (own == NULL)
-        removal_drain_refused (self, effects);
+        removal_drain_refused (self);
 }

@@ -31,7 +31,7 @@ typedef struct {
 
 /*  If this node's row says that it was removed: begins to hand over the data, if that is possible.
  *  Returns whether the node goes on for that. */
-bool removal_drain_begin (gossip_t *self, effects_t *effects);
+bool removal_drain_begin (gossip_t *self);
 /*  A member welcomes this node under the removed id, because it does not know of the removal. That
  *  member may be removed itself, and the data with it. Returns whether the welcome is declined;
  *  another member is asked a second later. */
@@ -40,8 +40,8 @@ bool removal_drain_declines (gossip_t *self, const welcome_t *welcome);
 void removal_drain_enter (gossip_t *self);
 /*  A member refuses the node for good. Returns whether it was handing over data; then the node
  *  ends. */
-bool removal_drain_refused (gossip_t *self, effects_t *effects);
+bool removal_drain_refused (gossip_t *self);
 /*  The work of each second. */
-void removal_drain_beat (gossip_t *self, effects_t *effects);
+void removal_drain_beat (gossip_t *self);
 
 #endif

@@ -35,7 +35,7 @@ static bool s_rows_valid (const gossip_t *self, const rows_t *rows)
     return true;
 }
 
-void row_merge_digest (gossip_t *self, const message_t *message, effects_t *effects)
+void row_merge_digest (gossip_t *self, const message_t *message)
 {
     const digest_t *digest = &message->digest;
     if (!hello_valid (&digest->hello) || digest->hello.node != message->from.node ||
@@ -43,21 +43,21 @@ void row_merge_digest (gossip_t *self, const message_t *message, effects_t *effe
         return;
     if (digest->hello.cluster !=
         gossip_cluster (self)) { /* one of the two nodes has changed its cluster */
-        join_greet (self, &digest->hello, message, effects);
+        join_greet (self, &digest->hello, message);
         return;
     }
     if (digest->groups.count != cluster_state_groups (&self->table))
         return;
-    if (removal_refuse (self, &digest->hello, effects))
+    if (removal_refuse (self, &digest->hello))
         return;
     if (!cluster_state_active (&self->table, message->from.node)) {
-        hello_unknown (self, &digest->hello, effects);
+        hello_unknown (self, &digest->hello);
         return;
     }
-    push_missing (self, message, effects);
+    push_missing (self, message);
 }
 
-void row_merge_rows (gossip_t *self, const message_t *message, effects_t *effects)
+void row_merge_rows (gossip_t *self, const message_t *message)
 {
     const rows_t *rows = &message->rows;
     const member_t *sender = cluster_state_member (&self->table, message->from.node);
@@ -66,7 +66,7 @@ void row_merge_rows (gossip_t *self, const message_t *message, effects_t *effect
     if (!s_rows_valid (self, rows)) {
         if (gossip_may_complain (self, sender->gossip))
             effects_log (
-                effects, LEVEL_WARNING,
+                EFFECTS (self), LEVEL_WARNING,
                 "refused malformed gossip from %.*s; check that both nodes run the same version",
                 HELLO_TEXT (sender->name));
         return;
@@ -84,7 +84,7 @@ void row_merge_rows (gossip_t *self, const message_t *message, effects_t *effect
     /* This comes last, because it may write rows of slots anew, above those of this message. */
     for (size_t i = 0; i < rows->members.count; i++)
         if (rows->members.items[i].node == self->node)
-            incarnation_row (self, message, &rows->members.items[i], effects);
+            incarnation_row (self, message, &rows->members.items[i]);
 }
 
 void row_merge_rows_here (gossip_t *self, const rows_t *rows)

@@ -10,9 +10,9 @@
 
 /*  A member's digest came: sends the rows that the member lacks, and asks for those that this node
  *  lacks. */
-void row_merge_digest (gossip_t *self, const message_t *message, effects_t *effects);
+void row_merge_digest (gossip_t *self, const message_t *message);
 /*  A member's rows came. */
-void row_merge_rows (gossip_t *self, const message_t *message, effects_t *effects);
+void row_merge_rows (gossip_t *self, const message_t *message);
 /*  Another actor of this node met rows of slots in an answer of another node. */
 void row_merge_rows_here (gossip_t *self, const rows_t *rows);
 

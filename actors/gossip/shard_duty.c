@@ -74,7 +74,7 @@ static uint64_t s_layout (const gossip_t *self)
     return layout;
 }
 
-void shard_duty_report (const gossip_t *self, effects_t *effects)
+void shard_duty_report (gossip_t *self)
 {
     const member_t *own =
         gossip_cluster (self) != 0 ? cluster_state_member (&self->table, self->node) : NULL;
@@ -89,17 +89,17 @@ void shard_duty_report (const gossip_t *self, effects_t *effects)
                                              .shards = own != NULL ? self->duty.shards : 0,
                                              .layout = self->duty.layout,
                                              .data = gossip_own_data (self)};
-    effects_send_here (effects, ROLE_MONITOR, &message);
+    effects_send_here (EFFECTS (self), ROLE_MONITOR, &message);
 }
 
-void shard_duty_follow (gossip_t *self, effects_t *effects)
+void shard_duty_follow (gossip_t *self)
 {
     if (gossip_cluster (self) == 0 || self->duty.sequence == self->announce.sequence)
         return;
     self->duty.sequence = self->announce.sequence;
     self->duty.shards = s_shards (self);
     self->duty.layout = self->duty.shards != 0 ? s_layout (self) : 0;
-    shard_duty_report (self, effects);
+    shard_duty_report (self);
 }
 
 /* ---- leaving ---- */

@@ -39,8 +39,8 @@ const char *shard_duty_why_leave (const gossip_t *self);
 bool shard_duty_waits (const gossip_t *self);
 
 /*  Call each second. */
-void shard_duty_report (const gossip_t *self, effects_t *effects);
+void shard_duty_report (gossip_t *self);
 /*  Call after each step. */
-void shard_duty_follow (gossip_t *self, effects_t *effects);
+void shard_duty_follow (gossip_t *self);
 
 #endif

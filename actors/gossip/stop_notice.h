@@ -29,7 +29,7 @@ typedef struct {
 
 /*  At EVENT_STOP. */
 void stop_notice_begin (gossip_t *self);
-void stop_notice_tick (gossip_t *self, effects_t *effects);
+void stop_notice_tick (gossip_t *self);
 /*  When the phase ends at the latest; UINT64_MAX: nothing delays the stop. */
 uint64_t stop_notice_wake (const gossip_t *self);
 

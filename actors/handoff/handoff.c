@@ -9,15 +9,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
-#include "hint_sender.h"
-
-typedef struct {
-    settings_t settings;
-    ring_t *ring;  /* NULL until gossip has sent one */
-    uint64_t view; /* owners and their reachability, in one number */
-    bool stopping;
-    hint_sender_t *hint_senders[ROUTES_DESTINATIONS];
-} handoff_t;
+#include "handoff_state.h"
 
 static void *handoff_create (const setup_t *setup)
 {
@@ -25,7 +17,7 @@ static void *handoff_create (const setup_t *setup)
     rng_t rng = setup->rng;
     self->settings = *setup->settings;
     for (unsigned i = 0; i < ROUTES_DESTINATIONS; i++)
-        self->hint_senders[i] = hint_sender_new (i, self->settings.name, rng_next (&rng));
+        self->hint_senders[i] = hint_sender_new (self, i, rng_next (&rng));
     return self;
 }
 
@@ -56,54 +48,58 @@ static uint64_t s_view (const ring_t *ring, uint64_t now_us)
     return view;
 }
 
-static void s_follow_view (handoff_t *self, uint64_t now_us)
+static void s_follow_view (handoff_t *self)
 {
-    uint64_t view = s_view (self->ring, now_us);
+    uint64_t view = s_view (self->ring, self->now_us);
     unsigned count = ring_has_regions (self->ring) ? ROUTES_DESTINATIONS : 1;
     for (unsigned i = 0; i < count && view != self->view; i++)
-        hint_sender_hurry (self->hint_senders[i], now_us);
+        hint_sender_hurry (self->hint_senders[i]);
     self->view = view;
 }
 
-static void s_report_backlog (const handoff_t *self, uint64_t now_us, effects_t *effects)
+static void s_report_backlog (handoff_t *self)
 {
     for (unsigned i = 0; i < ROUTES_DESTINATIONS; i++)
-        if (hint_sender_has_backlog (self->hint_senders[i], now_us)) {
+        if (hint_sender_has_backlog (self->hint_senders[i])) {
             message_t *message = message_new (MESSAGE_path_report);
             message->path_report.refuses = REFUSES_COMPARISONS;
-            effects_send_here (effects, ROLE_COORDINATOR, &message);
+            effects_send_here (EFFECTS (self), ROLE_COORDINATOR, &message);
             return;
         }
 }
 
-static void s_message (handoff_t *self, const event_t *event, effects_t *effects)
+static void s_message (handoff_t *self, const event_t *event)
 {
     const message_t *message = event->message;
     if (message->type == MESSAGE_snapshot)
-        ring_follow (&self->ring, message, effects);
+        ring_follow (&self->ring, message, EFFECTS (self));
     else if (message->type == MESSAGE_peers && self->ring != NULL)
-        ring_apply_peers (self->ring, &message->peers, event->now_us);
+        ring_apply_peers (self->ring, &message->peers, self->now_us);
     else if (message->type == MESSAGE_allowance)
-        s_report_backlog (self, event->now_us, effects);
+        s_report_backlog (self);
     for (unsigned i = 0; i < ROUTES_DESTINATIONS; i++)
-        hint_sender_take (self->hint_senders[i], self->ring, event, effects);
+        hint_sender_take (self->hint_senders[i], event->message);
     bool changed = message->type == MESSAGE_snapshot || message->type == MESSAGE_peers;
     if (changed && self->ring != NULL)
-        s_follow_view (self, event->now_us);
+        s_follow_view (self);
 }
 
 static void handoff_step (void *core, const event_t *event, effects_t *effects)
 {
     handoff_t *self = core;
+    self->now_us = event->now_us;
+    self->wall_ms = event->wall_ms;
+    self->effects = effects;
     self->stopping = self->stopping || event->kind == EVENT_STOP;
     if (event->kind == EVENT_MESSAGE)
-        s_message (self, event, effects);
+        s_message (self, event);
     for (unsigned i = 0; i < ROUTES_DESTINATIONS; i++) {
         if (!self->stopping && self->ring != NULL)
-            hint_sender_advance (self->hint_senders[i], self->ring, event, effects);
+            hint_sender_advance (self->hint_senders[i]);
         if (event->kind == EVENT_DRAINED)
-            hint_sender_flush (self->hint_senders[i], effects);
+            hint_sender_flush (self->hint_senders[i]);
     }
+    self->effects = NULL;
 }
 
 const role_t handoff_role = {

@@ -7,6 +7,7 @@
 #include "messages/memory.h"
 #include "core/in_flight.h"
 #include "core/key_pace.h"
+#include "handoff_state.h"
 
 #define OUTSTANDING_COUNT 64u   /* states in flight to this region; see also rate_limit.h */
 #define PAGE_US 10000000u       /* An older page is fetched again, with newer stamps. */
@@ -46,9 +47,8 @@ typedef enum {
 } walk_phase_t;
 
 struct hint_sender {
+    handoff_t *actor; /* It has the ring, and the time and the effects of the step. */
     unsigned destination;
-    const char *name;
-    const ring_t *ring;   /* borrowed for one call */
     uint64_t walk_us;     /* when the next walk begins */
     uint64_t rest_us;     /* the pause after a walk that delivered nothing of what it sent; grows */
     uint64_t searches;    /* of this walk */
@@ -82,11 +82,11 @@ struct hint_sender {
 
 /* ---- life ---- */
 
-hint_sender_t *hint_sender_new (unsigned destination, const char *name, uint64_t seed)
+hint_sender_t *hint_sender_new (handoff_t *actor, unsigned destination, uint64_t seed)
 {
     hint_sender_t *self = memory_new (1, sizeof *self);
     self->destination = destination;
-    self->name = name;
+    self->actor = actor;
     self->walk_us = UINT64_MAX;
     in_flight_init (&self->in_flight, destination > 0 ? IN_FLIGHT_STATES : OUTSTANDING_COUNT, seed);
     return self;
@@ -110,7 +110,7 @@ void hint_sender_destroy (hint_sender_t **self_p)
 
 /* ---- the walk ---- */
 
-static void s_ask_page (hint_sender_t *self, walk_phase_t phase, effects_t *effects)
+static void s_ask_page (hint_sender_t *self, walk_phase_t phase)
 {
     message_t *message = message_new (MESSAGE_hint_page);
     hint_page_t *page = &message->hint_page;
@@ -121,7 +121,7 @@ static void s_ask_page (hint_sender_t *self, walk_phase_t phase, effects_t *effe
     page->after = bytes_copy (self->after.data, self->after.size);
     size_t max = phase == WALK_SEARCH ? 1 : PAGE_HINTS;
     page->limit = (uint32_t) rate_limit_batch (&self->in_flight.rate_limit, max);
-    effects_send_here (effects, ROLE_REPLICA, &message);
+    effects_send_here (EFFECTS (self->actor), ROLE_REPLICA, &message);
     self->phase = phase;
 }
 
@@ -130,31 +130,31 @@ static void s_ask_page (hint_sender_t *self, walk_phase_t phase, effects_t *effe
 static hint_route_t s_route (hint_sender_t *self)
 {
     const slot_id_t id = {self->partition, self->slot};
-    if (routes_destination (self->ring, id) != self->destination)
+    if (routes_destination (self->actor->ring, id) != self->destination)
         return (hint_route_t){0};
-    return routes_find (self->ring, &self->receivers, id);
+    return routes_find (self->actor->ring, &self->receivers, id);
 }
 
-static void s_search_from (hint_sender_t *self, uint32_t partition, effects_t *effects)
+static void s_search_from (hint_sender_t *self, uint32_t partition)
 {
     self->partition = partition;
     self->slot = 0;
     bytes_clear (&self->after);
-    s_ask_page (self, WALK_SEARCH, effects);
+    s_ask_page (self, WALK_SEARCH);
 }
 
 /*  Continues the walk at partition 0, or stops searching if it has covered all partitions. */
-static void s_wrap (hint_sender_t *self, effects_t *effects)
+static void s_wrap (hint_sender_t *self)
 {
     if (self->first_partition == 0 || self->wrapped)
         self->phase = WALK_DRAIN;
     else
-        s_search_from (self, 0, effects);
+        s_search_from (self, 0);
     self->wrapped = true;
 }
 
 /*  Skips the rest of the slot. */
-static void s_next_slot (hint_sender_t *self, effects_t *effects)
+static void s_next_slot (hint_sender_t *self)
 {
     bytes_clear (&self->after);
     if (++self->slot == LIMIT_N) {
@@ -162,23 +162,24 @@ static void s_next_slot (hint_sender_t *self, effects_t *effects)
         self->partition++;
     }
     if (self->partition == LIMIT_PARTITIONS_COUNT)
-        s_wrap (self, effects);
+        s_wrap (self);
     else
-        s_ask_page (self, WALK_SEARCH, effects);
+        s_ask_page (self, WALK_SEARCH);
 }
 
 /*  Asks for the next page of the slot, or skips a slot without a route. */
-static void s_fetch (hint_sender_t *self, uint64_t now_us, effects_t *effects)
+static void s_fetch (hint_sender_t *self)
 {
     uint32_t age_ms;
     self->route = s_route (self);
-    self->page_request_us = now_us;
+    self->page_request_us = self->actor->now_us;
     for (size_t i = 0; i < self->route.count; i++)
-        self->stamps[i] = ring_stamp (self->ring, self->route.stops[i].node, now_us, &age_ms);
+        self->stamps[i] =
+            ring_stamp (self->actor->ring, self->route.stops[i].node, self->actor->now_us, &age_ms);
     if (self->route.count > 0)
-        s_ask_page (self, WALK_FETCH, effects);
+        s_ask_page (self, WALK_FETCH);
     else
-        s_next_slot (self, effects);
+        s_next_slot (self);
 }
 
 /*  Leaves the rest of the page to the next walk. */
@@ -188,10 +189,10 @@ static void s_leave_page (hint_sender_t *self)
         self->page.hints.count - self->next;
 }
 
-static void s_begin (hint_sender_t *self, uint64_t now_us, effects_t *effects)
+static void s_begin (hint_sender_t *self)
 {
     self->walk_again = false;
-    self->begun_us = now_us;
+    self->begun_us = self->actor->now_us;
     /* The link may have become slower since the last walk. */
     self->window = self->window / 2 + WINDOW_MIN_BYTES;
     routes_begin_walk (&self->receivers);
@@ -199,27 +200,26 @@ static void s_begin (hint_sender_t *self, uint64_t now_us, effects_t *effects)
     self->first_partition = self->resume_partition % LIMIT_PARTITIONS_COUNT;
     self->resume_partition = 0;
     self->wrapped = false;
-    s_search_from (self, self->first_partition, effects);
+    s_search_from (self, self->first_partition);
 }
 
-static void s_publish (const hint_sender_t *self, const receiver_t *receiver, uint64_t wall_ms,
-                       effects_t *effects)
+static void s_publish (hint_sender_t *self, const receiver_t *receiver)
 {
-    const member_t *member = ring_member (self->ring, receiver->node);
+    const member_t *member = ring_member (self->actor->ring, receiver->node);
     if (member == NULL)
         return;
     handoff_event_t event = {0};
-    GIVE (handoff_event, &event, node, bytes_text (self->name));
-    GIVE (handoff_event, &event, time, wall_ms);
+    GIVE (handoff_event, &event, node, bytes_text (self->actor->settings.name));
+    GIVE (handoff_event, &event, time, self->actor->wall_ms);
     GIVE (handoff_event, &event, peer, bytes_lend (member->name));
     GIVE (handoff_event, &event, delivered, receiver->delivered);
     GIVE (handoff_event, &event, left, receiver->left);
-    effects_publish (effects, "handoff", &handoff_event_schema, &event);
+    effects_publish (EFFECTS (self->actor), "handoff", &handoff_event_schema, &event);
 }
 
 /*  Ends the walk. If it delivered only some hints, the next one follows soon. While walks deliver
  *  none, the pauses grow. */
-static void s_end (hint_sender_t *self, const event_t *event, effects_t *effects)
+static void s_end (hint_sender_t *self)
 {
     bool delivered = false;
     bool left = false;
@@ -229,7 +229,7 @@ static void s_end (hint_sender_t *self, const event_t *event, effects_t *effects
         if (receiver->delivered == 0)
             continue;
         delivered = true;
-        s_publish (self, receiver, event->wall_ms, effects);
+        s_publish (self, receiver);
     }
     if (!left || delivered)
         self->rest_us = SOON_US;
@@ -241,16 +241,17 @@ static void s_end (hint_sender_t *self, const event_t *event, effects_t *effects
         self->rest_us = 2 * pause_us;
     self->phase = WALK_NONE;
     self->progress_us = 0;
-    self->walk_us = event->now_us + pause_us;
+    self->walk_us = self->actor->now_us + pause_us;
     if (self->walk_again)
-        self->walk_us = event->now_us;
+        self->walk_us = self->actor->now_us;
 }
 
 /* ---- states in flight ---- */
 
 static address_t s_replica (const hint_sender_t *self, uint64_t node)
 {
-    return (address_t){.node = node == ring_self (self->ring) ? 0 : node, .role = ROLE_REPLICA};
+    return (address_t){.node = node == ring_self (self->actor->ring) ? 0 : node,
+                       .role = ROLE_REPLICA};
 }
 
 /*  Adds the route's other stops to the message as relays. */
@@ -277,7 +278,7 @@ static uint64_t s_patience_us (hint_sender_t *self, const sent_hint_t *sent, siz
     return lost_us < LOST_MAX_US ? lost_us : LOST_MAX_US;
 }
 
-static void s_send (hint_sender_t *self, hint_t *hint, uint64_t now_us, effects_t *effects)
+static void s_send (hint_sender_t *self, hint_t *hint)
 {
     rate_limit_t *limit = &self->in_flight.rate_limit;
     if (self->sent == NULL)
@@ -295,20 +296,20 @@ static void s_send (hint_sender_t *self, hint_t *hint, uint64_t now_us, effects_
     self->after = bytes_copy (state.key.data, state.key.size);
     *sent = (sent_hint_t){.route = self->route,
                           .awaited = (1u << self->route.count) - 1,
-                          .distant = ring_is_distant (self->ring, first->node),
+                          .distant = ring_is_distant (self->actor->ring, first->node),
                           .alone = limit->states == 0,
-                          .sent_us = now_us,
+                          .sent_us = self->actor->now_us,
                           .id = hint->id};
     sent->id.key = bytes_take (&hint->id.key);
     hint->id.key = hint->state = bytes_view (NULL, 0);
     state.patience_us = s_patience_us (self, sent, limit->bytes + state.state.size);
-    key_pace_charge (&self->pace, 1, now_us);
+    key_pace_charge (&self->pace, 1, self->actor->now_us);
     /* The hint is deleted afterwards, which logs its bytes again. */
-    rate_limit_spend (limit, state.state.size + RATE_LIMIT_DELETE_BYTES, now_us);
-    message_t *message =
-        in_flight_enter (&self->in_flight, (uint64_t) (sent - self->sent), &state, now_us);
+    rate_limit_spend (limit, state.state.size + RATE_LIMIT_DELETE_BYTES, self->actor->now_us);
+    message_t *message = in_flight_enter (&self->in_flight, (uint64_t) (sent - self->sent), &state,
+                                          self->actor->now_us);
     s_spread (self, message);
-    effects_send (effects, s_replica (self, first->node), &message);
+    effects_send (EFFECTS (self->actor), s_replica (self, first->node), &message);
 }
 
 /*  The bytes of the window that are in use. */
@@ -318,27 +319,29 @@ static size_t s_window_used (const hint_sender_t *self)
     return limit->bytes + limit->states * RATE_LIMIT_STATE_BYTES;
 }
 
-static bool s_has_room (hint_sender_t *self, size_t bytes, uint64_t now_us)
+static bool s_has_room (hint_sender_t *self, size_t bytes)
 {
-    return rate_limit_has_room (&self->in_flight.rate_limit, bytes, now_us) &&
-           s_window_used (self) < self->window && key_pace_keys (&self->pace, now_us) > 0;
+    return rate_limit_has_room (&self->in_flight.rate_limit, bytes, self->actor->now_us) &&
+           s_window_used (self) < self->window &&
+           key_pace_keys (&self->pace, self->actor->now_us) > 0;
 }
 
 /*  Sends as much of the page as there is room for. At its end, fetches the next page. */
-static void s_pump (hint_sender_t *self, uint64_t now_us, effects_t *effects)
+static void s_pump (hint_sender_t *self)
 {
     hint_list_t *hints = &self->page.hints;
     const hint_route_t route = s_route (self);
-    bool open = routes_equal (&route, &self->route) && now_us < self->page_request_us + PAGE_US;
+    bool open = routes_equal (&route, &self->route) &&
+                self->actor->now_us < self->page_request_us + PAGE_US;
     while (open && self->next < hints->count &&
-           s_has_room (self, hints->items[self->next].state.size, now_us))
-        s_send (self, &hints->items[self->next++], now_us, effects);
+           s_has_room (self, hints->items[self->next].state.size))
+        s_send (self, &hints->items[self->next++]);
     if (open && self->next < hints->count)
         return;
     if (route.count == 0)
         s_leave_page (self);
     codec_clear (&hint_page_reply_schema, &self->page);
-    s_fetch (self, now_us, effects);
+    s_fetch (self);
 }
 
 /*  Notes a delivered hint, for the replica to delete. */
@@ -353,10 +356,10 @@ static void s_drop (hint_sender_t *self, sent_hint_t *sent)
     sent->id.key = bytes_view (NULL, 0);
 }
 
-void hint_sender_flush (hint_sender_t *self, effects_t *effects)
+void hint_sender_flush (hint_sender_t *self)
 {
     if (self->drops != NULL)
-        effects_send_here (effects, ROLE_REPLICA, &self->drops);
+        effects_send_here (EFFECTS (self->actor), ROLE_REPLICA, &self->drops);
 }
 
 /*  Returns the longest round trip of this hint that shows no queue. A state may wait for two
@@ -366,7 +369,7 @@ static uint64_t s_prompt_us (hint_sender_t *self, const sent_hint_t *sent)
     uint64_t node = sent->route.stops[0].node;
     if (!sent->distant)
         return NEAR_QUEUED_US + 2 * routes_receiver (&self->receivers, node)->quickest_us;
-    uint64_t distance_us = ring_distance_us (self->ring, node);
+    uint64_t distance_us = ring_distance_us (self->actor->ring, node);
     return QUEUED_US + (distance_us < DISTANCE_MAX_US ? distance_us : DISTANCE_MAX_US);
 }
 
@@ -396,7 +399,7 @@ static unsigned s_count_failures (const hint_sender_t *self, const sent_hint_t *
 }
 
 /*  Records the outcome of a sent hint, once all stops have answered or its time-out has passed. */
-static void s_settle (hint_sender_t *self, const in_flight_entry_t *ended, uint64_t now_us)
+static void s_settle (hint_sender_t *self, const in_flight_entry_t *ended)
 {
     sent_hint_t *sent = &self->sent[ended->task];
     size_t bytes = ended->bytes + RATE_LIMIT_STATE_BYTES;
@@ -415,9 +418,9 @@ static void s_settle (hint_sender_t *self, const in_flight_entry_t *ended, uint6
             receiver->missed |= !relay_hint;
         }
     }
-    s_adapt (self, sent, bytes, now_us - sent->sent_us);
-    if (delivered && (sent->distant || ring_has_regions (self->ring)))
-        self->progress_us = now_us;
+    s_adapt (self, sent, bytes, self->actor->now_us - sent->sent_us);
+    if (delivered && (sent->distant || ring_has_regions (self->actor->ring)))
+        self->progress_us = self->actor->now_us;
     if (delivered)
         s_drop (self, sent);
     else if (self->resume_partition == 0)
@@ -426,24 +429,24 @@ static void s_settle (hint_sender_t *self, const in_flight_entry_t *ended, uint6
     sent->route.count = 0;
 }
 
-static void s_expire (hint_sender_t *self, uint64_t now_us)
+static void s_expire (hint_sender_t *self)
 {
     in_flight_entry_t ended;
-    while (in_flight_expire (&self->in_flight, now_us, &ended))
-        s_settle (self, &ended, now_us);
+    while (in_flight_expire (&self->in_flight, self->actor->now_us, &ended))
+        s_settle (self, &ended);
 }
 
 /* ---- messages ---- */
 
-static void s_page_reply (hint_sender_t *self, const event_t *event, effects_t *effects)
+static void s_page_reply (hint_sender_t *self, message_t *message)
 {
-    hint_page_reply_t *reply = &event->message->hint_page_reply;
+    hint_page_reply_t *reply = &message->hint_page_reply;
     if ((self->phase != WALK_SEARCH && self->phase != WALK_FETCH) ||
         reply->request != self->page_request)
         return;
     if (reply->hints.count == 0 ||
         (self->wrapped && reply->hints.items[0].id.partition >= self->first_partition)) {
-        s_wrap (self, effects);
+        s_wrap (self);
         return;
     }
     const hint_id_t *first = &reply->hints.items[0].id;
@@ -459,20 +462,21 @@ static void s_page_reply (hint_sender_t *self, const event_t *event, effects_t *
         bytes_clear (&self->after);
     self->partition = first->partition;
     self->slot = first->slot;
-    s_fetch (self, event->now_us, effects);
+    s_fetch (self);
 }
 
-static void s_replicated (hint_sender_t *self, const event_t *event, effects_t *effects)
+static void s_replicated (hint_sender_t *self, message_t *message)
 {
-    const replicate_reply_t *reply = &event->message->replicate_reply;
+    const replicate_reply_t *reply = &message->replicate_reply;
     in_flight_entry_t *entry = in_flight_find (&self->in_flight, reply->request), ended;
     if (entry == NULL)
         return;
-    uint64_t node = reply->node != 0 ? reply->node : event->message->from.node;
+    uint64_t node = reply->node != 0 ? reply->node : message->from.node;
     sent_hint_t *sent = &self->sent[entry->task];
     for (size_t i = 0; i < sent->route.count; i++) {
         const route_stop_t *stop = &sent->route.stops[i];
-        if (stop->slot != reply->slot || stop->node != (node != 0 ? node : ring_self (self->ring)))
+        if (stop->slot != reply->slot ||
+            stop->node != (node != 0 ? node : ring_self (self->actor->ring)))
             continue;
         sent->awaited &= ~(1u << i);
         if (reply->result == RESULT_STORED && reply->hash == sent->id.hash)
@@ -481,9 +485,9 @@ static void s_replicated (hint_sender_t *self, const event_t *event, effects_t *
     if (sent->awaited != 0)
         return;
     in_flight_end (&self->in_flight, entry, &ended);
-    s_settle (self, &ended, event->now_us);
+    s_settle (self, &ended);
     if (self->drops != NULL && self->drops->hint_drop.hints.count == LIMIT_HINTS_COUNT)
-        hint_sender_flush (self, effects);
+        hint_sender_flush (self);
 }
 
 /*  Each near member that does not get hints may hold some. So a sender's share of one disk's rate
@@ -491,31 +495,31 @@ static void s_replicated (hint_sender_t *self, const event_t *event, effects_t *
 static uint32_t s_share (const hint_sender_t *self)
 {
     size_t count, near = 0, receivers = self->receivers.count > 0 ? self->receivers.count : 1;
-    const member_t *members = ring_members (self->ring, &count);
+    const member_t *members = ring_members (self->actor->ring, &count);
     for (size_t i = 0; i < count; i++)
-        near +=
-            members[i].state <= MEMBER_LEAVING && !ring_is_distant (self->ring, members[i].node);
+        near += members[i].state <= MEMBER_LEAVING &&
+                !ring_is_distant (self->actor->ring, members[i].node);
     return (uint32_t) (KEY_PACE_WHOLE_SHARE * receivers /
                        (near > receivers ? near - receivers : 1));
 }
 
 /*  A remote region's hints are its usual way to get writes, so only their link limits them. A leave
  *  waits for the hints. An operator lifts the limit with a rate that needs all slices. */
-static void s_set_pace (hint_sender_t *self, const allowance_t *allowance, uint64_t now_us)
+static void s_set_pace (hint_sender_t *self, const allowance_t *allowance)
 {
-    if (self->destination > 0 || self->ring == NULL)
+    if (self->destination > 0 || self->actor->ring == NULL)
         return;
-    bool hurries =
-        ring_leaves (self->ring) || rate_limit_floor (1, allowance->rate) == LIMIT_SLICES_COUNT;
+    bool hurries = ring_leaves (self->actor->ring) ||
+                   rate_limit_floor (1, allowance->rate) == LIMIT_SLICES_COUNT;
     key_pace_set (&self->pace, hurries ? 0 : allowance->hint_slices, allowance->writes,
-                  s_share (self), now_us);
+                  s_share (self), self->actor->now_us);
 }
 
 /*  Takes the limits of background work. A pause ends the walk, because a waiting page would grow
  *  too old for its stamp. */
-static void s_allowance (hint_sender_t *self, const allowance_t *allowance, uint64_t now_us)
+static void s_allowance (hint_sender_t *self, const allowance_t *allowance)
 {
-    s_set_pace (self, allowance, now_us);
+    s_set_pace (self, allowance);
     /* A hint is charged twice: for its delivery and for its deletion. */
     rate_limit_set (&self->in_flight.rate_limit,
                     rate_limit_floor (allowance->slices, 2 * allowance->rate));
@@ -529,53 +533,49 @@ static void s_allowance (hint_sender_t *self, const allowance_t *allowance, uint
     self->walk_again = true;
 }
 
-void hint_sender_take (hint_sender_t *self, const ring_t *ring, const event_t *event,
-                       effects_t *effects)
+void hint_sender_take (hint_sender_t *self, message_t *message)
 {
-    self->ring = ring;
-    if (event->message->type == MESSAGE_allowance)
-        s_allowance (self, &event->message->allowance, event->now_us);
-    else if (event->message->type == MESSAGE_hint_page_reply)
-        s_page_reply (self, event, effects);
-    else if (event->message->type == MESSAGE_replicate_reply)
-        s_replicated (self, event, effects);
+    if (message->type == MESSAGE_allowance)
+        s_allowance (self, &message->allowance);
+    else if (message->type == MESSAGE_hint_page_reply)
+        s_page_reply (self, message);
+    else if (message->type == MESSAGE_replicate_reply)
+        s_replicated (self, message);
 }
 
 /* ---- time ---- */
 
-void hint_sender_hurry (hint_sender_t *self, uint64_t now_us)
+void hint_sender_hurry (hint_sender_t *self)
 {
     self->walk_again = true;
     self->rest_us = SOON_US;
-    self->walk_us = now_us;
+    self->walk_us = self->actor->now_us;
 }
 
-bool hint_sender_has_backlog (const hint_sender_t *self, uint64_t now_us)
+bool hint_sender_has_backlog (const hint_sender_t *self)
 {
-    bool moves = self->progress_us > 0 && now_us < self->progress_us + LOST_MAX_US;
+    bool moves = self->progress_us > 0 && self->actor->now_us < self->progress_us + LOST_MAX_US;
     bool first_try =
         self->destination > 0 && self->in_flight.rate_limit.states > 0 && self->rest_us == SOON_US;
-    return now_us > self->begun_us + BACKLOG_US && (moves || first_try);
+    return self->actor->now_us > self->begun_us + BACKLOG_US && (moves || first_try);
 }
 
-void hint_sender_advance (hint_sender_t *self, const ring_t *ring, const event_t *event,
-                          effects_t *effects)
+void hint_sender_advance (hint_sender_t *self)
 {
-    self->ring = ring;
-    uint64_t now_us = event->now_us;
-    s_expire (self, now_us);
-    if (self->phase == WALK_NONE && self->walk_us <= now_us && !self->paused)
-        s_begin (self, now_us, effects);
+    s_expire (self);
+    if (self->phase == WALK_NONE && self->walk_us <= self->actor->now_us && !self->paused)
+        s_begin (self);
     if (self->phase == WALK_SEND)
-        s_pump (self, now_us, effects);
+        s_pump (self);
     if (self->phase == WALK_DRAIN && self->in_flight.rate_limit.states == 0)
-        s_end (self, event, effects);
+        s_end (self);
     if (self->in_flight.rate_limit.states > 0)
-        effects_wake (effects, self->in_flight.due_us);
+        effects_wake (EFFECTS (self->actor), self->in_flight.due_us);
     if (self->phase == WALK_NONE && !self->paused)
-        effects_wake (effects, self->walk_us);
+        effects_wake (EFFECTS (self->actor), self->walk_us);
     if (self->phase == WALK_SEND)
-        effects_wake (effects, rate_limit_wake_us (&self->in_flight.rate_limit, now_us));
-    if (self->phase == WALK_SEND && key_pace_keys (&self->pace, now_us) == 0)
-        effects_wake (effects, key_pace_ready_us (&self->pace) + GROUP_US);
+        effects_wake (EFFECTS (self->actor),
+                      rate_limit_wake_us (&self->in_flight.rate_limit, self->actor->now_us));
+    if (self->phase == WALK_SEND && key_pace_keys (&self->pace, self->actor->now_us) == 0)
+        effects_wake (EFFECTS (self->actor), key_pace_ready_us (&self->pace) + GROUP_US);
 }

@@ -18,26 +18,25 @@
 #include "core/role.h"
 #include "routes.h"
 
+typedef struct handoff handoff_t;
 typedef struct hint_sender hint_sender_t;
 
-/*  `name` is this node's, and must outlive the hint sender. `seed` is as in in_flight_init. */
-hint_sender_t *hint_sender_new (unsigned destination, const char *name, uint64_t seed);
+/*  `actor` must outlive the hint sender. `seed` is as in in_flight_init. */
+hint_sender_t *hint_sender_new (handoff_t *actor, unsigned destination, uint64_t seed);
 void hint_sender_destroy (hint_sender_t **self_p);
 
 /*  Takes an allowance, a hint_page_reply or a replicate_reply, and ignores replies to other
- *  hint_senders. `ring` is NULL until gossip has sent one. */
-void hint_sender_take (hint_sender_t *self, const ring_t *ring, const event_t *event,
-                       effects_t *effects);
+ *  hint senders. It may move data out of the message. */
+void hint_sender_take (hint_sender_t *self, message_t *message);
 /*  Starts a walk at once, or after the current one. */
-void hint_sender_hurry (hint_sender_t *self, uint64_t now_us);
+void hint_sender_hurry (hint_sender_t *self);
 /*  Runs all due work, and sets the next tick. */
-void hint_sender_advance (hint_sender_t *self, const ring_t *ring, const event_t *event,
-                          effects_t *effects);
+void hint_sender_advance (hint_sender_t *self);
 /*  Has the replica delete the delivered hints. */
-void hint_sender_flush (hint_sender_t *self, effects_t *effects);
+void hint_sender_flush (hint_sender_t *self);
 
 /*  Returns true while a long walk makes progress. Anti-entropy should wait then, because it would
  *  send the same keys across the link. */
-bool hint_sender_has_backlog (const hint_sender_t *self, uint64_t now_us);
+bool hint_sender_has_backlog (const hint_sender_t *self);
 
 #endif

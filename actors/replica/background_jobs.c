@@ -13,9 +13,9 @@ static uint64_t s_summary_due_us (const replica_t *self)
     return summary_due (&self->summary) ? 0 : UINT64_MAX;
 }
 
-static int s_summary_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
+static int s_summary_walk (replica_t *self, uint64_t wall_ms)
 {
-    (void) wall_ms, (void) effects;
+    (void) wall_ms;
     return summary_tend (&self->summary, self->disk_free);
 }
 
@@ -24,15 +24,15 @@ static uint64_t s_hints_due_us (const replica_t *self)
     return hints_due_us (&self->hints);
 }
 
-static int s_hints_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
+static int s_hints_walk (replica_t *self, uint64_t wall_ms)
 {
-    (void) wall_ms, (void) effects;
+    (void) wall_ms;
     return hints_walk (&self->hints, &self->budget, self->now_us);
 }
 
 static const struct {
     uint64_t (*due_us) (const replica_t *self);
-    int (*slice) (replica_t *self, uint64_t wall_ms, effects_t *effects);
+    int (*slice) (replica_t *self, uint64_t wall_ms);
     account_t account;
 } s_jobs[] = {
     {audit_due_us, audit_walk, ACCOUNT_SCRUB},          /* counts the keys, and checks all pages */
@@ -65,14 +65,14 @@ static uint64_t s_first_us (const replica_t *self)
 }
 
 /*  Runs a slice of each job that is due. Returns false if the store has failed. */
-static bool s_run_slices (replica_t *self, uint64_t wall_ms, effects_t *effects)
+static bool s_run_slices (replica_t *self, uint64_t wall_ms)
 {
     int rc = STORE_OK;
     bool cold = false;
     store_set_blocking (self->store, self->job_tries == PARKING_TRIES);
     for (size_t job = 0; job < JOBS_COUNT && rc != STORE_FAILED; job++)
         if (s_next_us (self, job) <= self->now_us) {
-            rc = s_jobs[job].slice (self, wall_ms, effects);
+            rc = s_jobs[job].slice (self, wall_ms);
             cold = cold || rc == STORE_COLD;
         }
     store_set_blocking (self->store, false);
@@ -80,17 +80,17 @@ static bool s_run_slices (replica_t *self, uint64_t wall_ms, effects_t *effects)
     return rc != STORE_FAILED;
 }
 
-void background_jobs_run (replica_t *self, const event_t *event, effects_t *effects)
+void background_jobs_run (replica_t *self, const event_t *event)
 {
     bool tick = event->kind == EVENT_START || event->kind == EVENT_TICK;
     if (tick && !self->jobs_wait && s_first_us (self) == self->now_us) {
-        if (!s_run_slices (self, event->wall_ms, effects)) {
-            replica_halt (self, effects);
+        if (!s_run_slices (self, event->wall_ms)) {
+            replica_halt (self);
             return;
         }
         self->jobs_wait = store_noted (self->store) > 0;
         store_read_ahead (self->store, READ_ID_JOBS);
     }
     if (!self->jobs_wait)
-        effects_wake (effects, s_first_us (self));
+        effects_wake (EFFECTS (self), s_first_us (self));
 }

@@ -12,6 +12,6 @@
 #include "replica_state.h"
 
 /*  Sets the timer for the next slice. At a tick, it first runs a slice of each job that is due. */
-void background_jobs_run (replica_t *self, const event_t *event, effects_t *effects);
+void background_jobs_run (replica_t *self, const event_t *event);
 
 #endif

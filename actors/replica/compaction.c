@@ -133,7 +133,7 @@ static outcome_t s_outcome (const replica_t *self)
     return outcome;
 }
 
-void compaction_delegated (replica_t *self, const message_t *message, effects_t *effects)
+void compaction_delegated (replica_t *self, const message_t *message)
 {
     compaction_t *compaction = &self->compaction;
     if (!message->delegated.watch && !(compaction->requested && s_is_running (compaction))) {
@@ -158,7 +158,7 @@ void compaction_delegated (replica_t *self, const message_t *message, effects_t 
         outcome = s_outcome (self);
     reply->status = (uint8_t) outcome.status;
     reply->message = bytes_copy (outcome.text, strlen (outcome.text));
-    effects_send (effects, message->from, &answer);
+    effects_send (EFFECTS (self), message->from, &answer);
 }
 
 uint64_t compaction_due_us (const replica_t *self)
@@ -167,7 +167,7 @@ uint64_t compaction_due_us (const replica_t *self)
                                                                    : UINT64_MAX;
 }
 
-static void s_tell_end (const replica_t *self, uint64_t wall_ms, effects_t *effects)
+static void s_tell_end (replica_t *self, uint64_t wall_ms)
 {
     const compaction_t *compaction = &self->compaction;
     const outcome_t outcome = s_outcome (self);
@@ -182,11 +182,10 @@ static void s_tell_end (const replica_t *self, uint64_t wall_ms, effects_t *effe
                   *outcome.text ? "; " : "", outcome.text);
     else
         snprintf (text, sizeof text, "the compaction is incomplete: %.900s", outcome.text);
-    disk_space_announce (self, done ? LEVEL_NOTICE : LEVEL_WARNING, "compaction", text, wall_ms,
-                         effects);
+    disk_space_announce (self, done ? LEVEL_NOTICE : LEVEL_WARNING, "compaction", text, wall_ms);
 }
 
-int compaction_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
+int compaction_walk (replica_t *self, uint64_t wall_ms)
 {
     compaction_t *compaction = &self->compaction;
     store_compaction_t *job = &compaction->job;
@@ -203,6 +202,6 @@ int compaction_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
     compaction->due_us = self->now_us + job->pause_us;
     budget_spend (&self->budget, ACCOUNT_COMPACTION, job->took_us, self->now_us);
     if (rc == STORE_OK && !s_is_running (compaction))
-        s_tell_end (self, wall_ms, effects);
+        s_tell_end (self, wall_ms);
     return rc;
 }

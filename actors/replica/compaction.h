@@ -14,12 +14,12 @@
 #include "replica_state.h"
 
 /*  A delegated `compact`: begins a compaction unless it only watches, and tells the progress. */
-void compaction_delegated (replica_t *self, const message_t *message, effects_t *effects);
+void compaction_delegated (replica_t *self, const message_t *message);
 /*  Begins a compaction if one is worth it. Call it after each batch. */
 void compaction_consider (replica_t *self);
 
 /*  These two run a compaction as a job (background_jobs.h). */
 uint64_t compaction_due_us (const replica_t *self);
-int compaction_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
+int compaction_walk (replica_t *self, uint64_t wall_ms);
 
 #endif

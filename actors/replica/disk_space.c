@@ -8,17 +8,17 @@
 
 #define LOG_COPIES 3u /* log bytes for each written byte: old, new and overhead */
 
-void disk_space_announce (const replica_t *self, level_t level, const char *name, const char *text,
-                          uint64_t wall_ms, effects_t *effects)
+void disk_space_announce (replica_t *self, level_t level, const char *name, const char *text,
+                          uint64_t wall_ms)
 {
-    effects_log (effects, level, "%s", text);
+    effects_log (EFFECTS (self), level, "%s", text);
     store_event_t event = {0};
     GIVE (store_event, &event, node, bytes_text (self->settings.name));
     GIVE (store_event, &event, time, wall_ms);
     GIVE (store_event, &event, event, bytes_text (name));
     GIVE (store_event, &event, took, 0);
     GIVE (store_event, &event, message, bytes_text (text));
-    effects_publish (effects, "store", &store_event_schema, &event);
+    effects_publish (EFFECTS (self), "store", &store_event_schema, &event);
 }
 
 unsigned disk_space_parts (const settings_t *settings)
@@ -35,7 +35,7 @@ static uint64_t s_left (const replica_t *self)
     return self->disk_free > logged ? self->disk_free - logged : 0;
 }
 
-static void s_set_read_only (replica_t *self, bool full, uint64_t wall_ms, effects_t *effects)
+static void s_set_read_only (replica_t *self, bool full, uint64_t wall_ms)
 {
     /* A shard counts its part of the disk, and an operator the whole. */
     uint64_t parts = disk_space_parts (&self->settings);
@@ -61,7 +61,7 @@ static void s_set_read_only (replica_t *self, bool full, uint64_t wall_ms, effec
     else
         snprintf (text, sizeof text, "the disk has room again: writes are accepted");
     disk_space_announce (self, full ? LEVEL_ERROR : LEVEL_NOTICE, full ? "disk_full" : "disk_room",
-                         text, wall_ms, effects);
+                         text, wall_ms);
 }
 
 /*  Whether writes fit into the space that deletes have freed in the files. */
@@ -72,8 +72,7 @@ static bool s_has_spare (replica_t *self)
     return self->read_only ? spare >= LIMIT_DISK_SPARE_BYTES : spare > 0;
 }
 
-void disk_space_measured (replica_t *self, const host_stats_t *host, uint64_t wall_ms,
-                          effects_t *effects)
+void disk_space_measured (replica_t *self, const host_stats_t *host, uint64_t wall_ms)
 {
     self->disk_free = host->disk_free;
     self->disk_written = store_written (self->store);
@@ -87,14 +86,14 @@ void disk_space_measured (replica_t *self, const host_stats_t *host, uint64_t wa
         min += LIMIT_DISK_RESUME_BYTES;
     bool full = host->disk_free < min && !s_has_spare (self);
     if (full != self->read_only)
-        s_set_read_only (self, full, wall_ms, effects);
+        s_set_read_only (self, full, wall_ms);
 }
 
-void disk_space_count (replica_t *self, uint64_t wall_ms, effects_t *effects)
+void disk_space_count (replica_t *self, uint64_t wall_ms)
 {
     if (!self->read_only && s_left (self) < store_reserve (self->store) &&
         store_written (self->store) >= self->spare_until && !s_has_spare (self))
-        s_set_read_only (self, true, wall_ms, effects);
+        s_set_read_only (self, true, wall_ms);
 }
 
 static bool s_needs_no_room (const object_t *local, const object_t *merged)
@@ -168,7 +167,7 @@ void disk_space_report (const replica_t *self, store_stats_reply_t *stats)
         self->disk_free <= kept || self->disk_free == UINT64_MAX ? 0 : self->disk_free - kept;
 }
 
-void disk_space_count_hints (replica_t *self, uint64_t wall_ms, effects_t *effects)
+void disk_space_count_hints (replica_t *self, uint64_t wall_ms)
 {
     bool full = hints_full (&self->hints);
     if (full == self->hints_full_logged)
@@ -185,5 +184,5 @@ void disk_space_count_hints (replica_t *self, uint64_t wall_ms, effects_t *effec
         snprintf (text, sizeof text,
                   "limits/hints has room again: this node keeps writes for nodes that are down");
     disk_space_announce (self, full ? LEVEL_WARNING : LEVEL_NOTICE,
-                         full ? "hints_full" : "hints_room", text, wall_ms, effects);
+                         full ? "hints_full" : "hints_room", text, wall_ms);
 }

@@ -17,11 +17,10 @@
 unsigned disk_space_parts (const settings_t *settings);
 
 /*  The monitor has measured this shard's part of the disk. */
-void disk_space_measured (replica_t *self, const host_stats_t *host, uint64_t wall_ms,
-                          effects_t *effects);
+void disk_space_measured (replica_t *self, const host_stats_t *host, uint64_t wall_ms);
 /*  The disk can fill up between two measurements, so the bytes logged since the last one are
  *  counted, at their maximum. */
-void disk_space_count (replica_t *self, uint64_t wall_ms, effects_t *effects);
+void disk_space_count (replica_t *self, uint64_t wall_ms);
 /*  Whether another replica's state may be stored, as `merged` over `local`. On a full disk it must
  *  bring no new value, or remove more than it brings. */
 bool disk_space_takes (const replica_t *self, const object_t *local, const object_t *merged);
@@ -32,9 +31,9 @@ bool disk_space_stops_copy (const replica_t *self, const message_t *message, slo
  *  dirty pages, so that a move is not given up while it only waits for a checkpoint. */
 void disk_space_report (const replica_t *self, store_stats_reply_t *stats);
 /*  Writes the text to the log, and publishes it as a `store` event. */
-void disk_space_announce (const replica_t *self, level_t level, const char *name, const char *text,
-                          uint64_t wall_ms, effects_t *effects);
+void disk_space_announce (replica_t *self, level_t level, const char *name, const char *text,
+                          uint64_t wall_ms);
 /*  Checks whether limits/hints is reached, and logs it once. */
-void disk_space_count_hints (replica_t *self, uint64_t wall_ms, effects_t *effects);
+void disk_space_count_hints (replica_t *self, uint64_t wall_ms);
 
 #endif

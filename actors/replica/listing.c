@@ -49,7 +49,7 @@ static int s_list (replica_t *self, task_t *task, scan_reply_t *reply)
     return BACKLOG_AGAIN;
 }
 
-int listing_slice (replica_t *self, task_t *task, effects_t *effects)
+int listing_slice (replica_t *self, task_t *task)
 {
     if (task->reply == NULL)
         task->reply = message_new (MESSAGE_scan_reply);
@@ -60,6 +60,6 @@ int listing_slice (replica_t *self, task_t *task, effects_t *effects)
     reply->result = s_may_list (self, task, reply) ? RESULT_FOUND : RESULT_REFUSED;
     int rc = reply->result == RESULT_FOUND ? s_list (self, task, reply) : STORE_OK;
     if (rc == STORE_OK)
-        replica_answer (self, task->message->from, &task->reply, &reply->rows, effects);
+        replica_answer (self, task->message->from, &task->reply, &reply->rows);
     return rc;
 }

@@ -10,6 +10,6 @@
 
 /*  The next slice. STORE_OK once it has answered; else BACKLOG_AGAIN, STORE_COLD or
  *  STORE_FAILED. */
-int listing_slice (replica_t *self, task_t *task, effects_t *effects);
+int listing_slice (replica_t *self, task_t *task);
 
 #endif

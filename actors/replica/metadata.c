@@ -10,7 +10,7 @@
 #include "messages/memory.h"
 #include "core/row.h"
 
-void metadata_load (replica_t *self, const message_t *message, effects_t *effects)
+void metadata_load (replica_t *self, const message_t *message)
 {
     message_t *reply = message_new (MESSAGE_load_rows_reply);
     int rc = metadata_store_load (self->store, &reply->load_rows_reply);
@@ -22,23 +22,24 @@ void metadata_load (replica_t *self, const message_t *message, effects_t *effect
     if (rc == STORE_OK)
         rc = metadata_store_find_orphans (self->store, &reply->load_rows_reply);
     if (rc == STORE_OK) {
-        effects_send (effects, message->from, &reply);
+        effects_send (EFFECTS (self), message->from, &reply);
         return;
     }
     message_destroy (&reply);
     if (rc == METADATA_STORE_FORMER) {
         self->halted = true;
-        effects_halt (effects, "version 0.2 of Cartwheel wrote this data folder, and this version "
-                               "cannot read it: start that version again, or start this one with "
-                               "an empty folder and write the keys again");
+        effects_halt (EFFECTS (self),
+                      "version 0.2 of Cartwheel wrote this data folder, and this version "
+                      "cannot read it: start that version again, or start this one with "
+                      "an empty folder and write the keys again");
     } else if (rc == METADATA_STORE_DAMAGED) {
         self->halted = true;
         effects_halt (
-            effects,
+            EFFECTS (self),
             "the cluster metadata in the data folder is damaged: move the folder aside, and keep "
             "it (`cartwheeld --export` reads its keys); then restore a backup, or start empty");
     } else
-        replica_halt (self, effects);
+        replica_halt (self);
 }
 
 /*  Appends copies of rows to a list that owns its items. */
@@ -157,7 +158,7 @@ static int s_write (replica_t *self, const persist_rows_t *persist)
 
 /*  Persisted rows take effect in the same step, because this node is the authority on its own
  *  slots. */
-void metadata_persist (replica_t *self, const message_t *message, effects_t *effects)
+void metadata_persist (replica_t *self, const message_t *message)
 {
     const persist_rows_t *persist = &message->persist_rows;
     message_t *reply = message_new (MESSAGE_persist_rows_reply);
@@ -186,7 +187,7 @@ void metadata_persist (replica_t *self, const message_t *message, effects_t *eff
     dual_writes_follow (self);
     if (rc != STORE_OK) {
         message_destroy (&reply);
-        replica_halt (self, effects);
+        replica_halt (self);
         return;
     }
     /* Rows are on disk before they take effect on other nodes, in every durability. */
@@ -202,11 +203,11 @@ static bool s_is_news (const replica_t *self, const slot_t *row)
 }
 
 /*  A snapshot can be older than the rows persisted here, and must not replace them. */
-void metadata_snapshot (replica_t *self, const message_t *message, effects_t *effects)
+void metadata_snapshot (replica_t *self, const message_t *message)
 {
     if (self->dissolved != 0 && message->snapshot.identity.cluster == self->dissolved)
         return;
-    ring_follow (&self->ring, message, effects);
+    ring_follow (&self->ring, message, EFFECTS (self));
     if (self->ring == NULL)
         return;
     self->clocks = wall_clocks_read (self->ring, self->now_us);

@@ -12,9 +12,9 @@
 #include "replica_state.h"
 
 /*  Each handles the message of that name from this node's gossip. */
-void metadata_load (replica_t *self, const message_t *message, effects_t *effects);
-void metadata_persist (replica_t *self, const message_t *message, effects_t *effects);
-void metadata_snapshot (replica_t *self, const message_t *message, effects_t *effects);
+void metadata_load (replica_t *self, const message_t *message);
+void metadata_persist (replica_t *self, const message_t *message);
+void metadata_snapshot (replica_t *self, const message_t *message);
 
 /*  Applies the partition's rows that are newer than the ring's, except rows of this node's slots,
  *  which only its gossip writes. The rows are in the open batch; a reply that depends on them waits

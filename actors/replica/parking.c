@@ -373,7 +373,7 @@ static parking_cause_t s_find_cause (const parking_sweep_t *before, const parkin
     return passed_us > STOOD_STILL_US ? PARKING_STOOD_STILL : PARKING_SLOW_DISK;
 }
 
-static void s_sweep (replica_t *replica, effects_t *effects)
+static void s_sweep (replica_t *replica)
 {
     parking_t *self = &replica->parking;
     for (size_t i = 0; i < BUCKETS_COUNT; i++)
@@ -388,7 +388,7 @@ static void s_sweep (replica_t *replica, effects_t *effects)
     if (self->lost > before.lost)
         self->cause = s_find_cause (&before, &self->swept);
     if (self->lost > self->logged && replica_may_complain (replica))
-        s_tell_losses (self, effects);
+        s_tell_losses (self, EFFECTS (replica));
 }
 
 static bool s_needs_sweeps (const parking_t *self)
@@ -396,14 +396,14 @@ static bool s_needs_sweeps (const parking_t *self)
     return self->count > 0 || self->lost > self->logged;
 }
 
-void parking_sweep (replica_t *replica, effects_t *effects)
+void parking_sweep (replica_t *replica)
 {
     parking_t *self = &replica->parking;
     if (s_needs_sweeps (self) && replica->now_us >= self->swept.at_us + SWEEP_US)
-        s_sweep (replica, effects);
+        s_sweep (replica);
     self->swept.awaited = s_needs_sweeps (self);
     if (self->swept.awaited)
-        effects_wake (effects, self->swept.at_us + SWEEP_US);
+        effects_wake (EFFECTS (replica), self->swept.at_us + SWEEP_US);
 }
 
 void parking_stats (parking_t *self, bool interval_ended, store_stats_reply_t *reply)

@@ -77,7 +77,7 @@ typedef void (parking_visit_fn) (void *argument, const message_t *message, uint6
 void parking_visit (const parking_t *self, parking_visit_fn *visit, void *argument);
 
 /*  Drops overdue messages, logs losses, and sets the timer. */
-void parking_sweep (struct replica *replica, effects_t *effects);
+void parking_sweep (struct replica *replica);
 
 /*  Fills in the figures of the waits. `interval_ended`: a monitor/interval has ended. */
 void parking_stats (parking_t *self, bool interval_ended, store_stats_reply_t *reply);

@@ -86,7 +86,7 @@ static uint32_t s_clamp (uint64_t time_us)
     return time_us < UINT32_MAX ? (uint32_t) time_us : UINT32_MAX;
 }
 
-void ping_answer_send (replica_t *self, const message_t *ping, effects_t *effects)
+void ping_answer_send (replica_t *self, const message_t *ping)
 {
     parked_search_t search = {.ping = ping, .now_us = self->now_us};
     parking_visit (&self->parking, s_note_parked, &search);
@@ -101,30 +101,30 @@ void ping_answer_send (replica_t *self, const message_t *ping, effects_t *effect
         reply->roots_reply.flush_us =
             s_clamp (flush_queue_delay_us (&self->flush_queue, store_written (self->store)));
     s_describe_work (&self->work_times, self->now_us, &reply->roots_reply);
-    effects_send (effects, ping->from, &reply);
+    effects_send (EFFECTS (self), ping->from, &reply);
     const member_t *own = self->ring ? ring_member (self->ring, ring_self (self->ring)) : NULL;
     if (ping->from.node != 0 && own != NULL && own->state == MEMBER_JOINING) {
         message_t *news = message_new (MESSAGE_roots); /* A peer reaches this port (paths.h). */
         news->roots.request = ping->from.node;
-        effects_send_here (effects, ROLE_COORDINATOR, &news);
+        effects_send_here (EFFECTS (self), ROLE_COORDINATOR, &news);
     }
 }
 
 void ping_answer_note_step (replica_t *replica, const event_t *event)
 {
     work_times_t *self = &replica->work_times;
-    uint64_t took_us = self->began_us != 0 ? event->now_us - self->began_us : 0;
+    uint64_t took_us = self->began_us != 0 ? replica->now_us - self->began_us : 0;
     uint64_t stall_us = store_stalled_us (replica->store) - self->stalls_us;
     self->stalls_us += stall_us;
     if (stall_us > 0)
         flush_queue_stall (&replica->flush_queue);
     if (stall_us >= STALL_US)
-        self->stalled_us = event->now_us + WINDOW_US;
+        self->stalled_us = replica->now_us + WINDOW_US;
     self->busy_us += took_us;
     self->commits_us += self->committed ? took_us : 0;
     self->committed = false;
     self->open |= event->kind == EVENT_MESSAGE;
-    self->began_us = self->open && event->now_us < self->until_us ? event->now_us : 0;
+    self->began_us = self->open && replica->now_us < self->until_us ? replica->now_us : 0;
 }
 
 void ping_answer_note_end (work_times_t *self, bool committed, uint64_t now_us, effects_t *effects)

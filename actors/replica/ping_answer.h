@@ -26,7 +26,7 @@ typedef struct {
     uint64_t stalls_us;  /* store_stalled_us at the last step */
 } work_times_t;
 
-void ping_answer_send (struct replica *replica, const message_t *ping, effects_t *effects);
+void ping_answer_send (struct replica *replica, const message_t *ping);
 
 /*  Call at the beginning of each step. */
 void ping_answer_note_step (struct replica *replica, const event_t *event);

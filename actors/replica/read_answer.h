@@ -16,6 +16,6 @@
 int read_answer_probe (replica_t *self, place_t place);
 
 /*  Handles a MESSAGE_read. */
-void read_answer_send (replica_t *self, const message_t *message, effects_t *effects);
+void read_answer_send (replica_t *self, const message_t *message);
 
 #endif

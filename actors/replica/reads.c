@@ -28,10 +28,10 @@ static bool s_may_have_unheard (const replica_t *self, uint32_t partition)
     return false;
 }
 
-static void s_complain (replica_t *self, place_t place, const char *advice, effects_t *effects)
+static void s_complain (replica_t *self, place_t place, const char *advice)
 {
     if (replica_may_complain (self))
-        effects_log (effects, LEVEL_ERROR,
+        effects_log (EFFECTS (self), LEVEL_ERROR,
                      "a record of partition %u (key hash %016llx) is damaged; %s", place.partition,
                      (unsigned long long) place.hash, advice);
 }
@@ -44,12 +44,12 @@ static bool s_rebuilds (const replica_t *self, uint32_t partition, int slot, uin
 }
 
 /*  Reports the slot of a damaged record to gossip, which tells the operator. */
-static void s_tell (replica_t *self, place_t place, uint8_t slot, effects_t *effects)
+static void s_tell (replica_t *self, place_t place, uint8_t slot)
 {
     message_t *doubt = message_new (MESSAGE_slot_damaged);
     doubt->slot_damaged.id = (slot_id_t){.partition = place.partition, .slot = slot};
     doubt->slot_damaged.version = replica_version (self, place.partition, slot, false);
-    effects_send_here (effects, ROLE_GOSSIP, &doubt);
+    effects_send_here (EFFECTS (self), ROLE_GOSSIP, &doubt);
 }
 
 /*  Deletes an unreadable record. If no other node is sure to have a copy, a placeholder for the
@@ -83,11 +83,11 @@ static int s_lose_hint (replica_t *self, place_t place, uint8_t slot)
     return hints_set_damaged (&self->hints, place, slot, &self->rng);
 }
 
-int reads_lose_hints (replica_t *self, damaged_hints_t *damaged, effects_t *effects)
+int reads_lose_hints (replica_t *self, damaged_hints_t *damaged)
 {
     int rc = STORE_OK;
     if (damaged->count > 0 && replica_may_complain (self))
-        effects_log (effects, LEVEL_ERROR,
+        effects_log (EFFECTS (self), LEVEL_ERROR,
                      "%zu hints (writes kept for other nodes) are damaged and cannot be delivered; "
                      "the other replicas of their keys have them",
                      damaged->count);
@@ -105,12 +105,11 @@ int reads_lose_hints (replica_t *self, damaged_hints_t *damaged, effects_t *effe
     return rc;
 }
 
-int reads_damaged (replica_t *self, place_t place, uint8_t slot, bool hint, stored_t *record,
-                   effects_t *effects)
+int reads_damaged (replica_t *self, place_t place, uint8_t slot, bool hint, stored_t *record)
 {
     memset (record, 0, sizeof *record);
     if (hint) {
-        s_complain (self, place, "it was a hint for another node, and is dropped", effects);
+        s_complain (self, place, "it was a hint for another node, and is dropped");
         int rc = s_lose_hint (self, place, slot);
         return rc == STORE_OK ? hints_load (&self->hints, place, slot, record) : rc;
     }
@@ -119,13 +118,12 @@ int reads_damaged (replica_t *self, place_t place, uint8_t slot, bool hint, stor
             return RECORDS_DAMAGED;
         s_complain (self, place,
                     "no other node has a copy: write its key again or delete it (`cartwheel "
-                    "export` names it), or restore a backup",
-                    effects);
-        s_tell (self, place, slot, effects);
+                    "export` names it), or restore a backup");
+        s_tell (self, place, slot);
         return s_replace (self, place, record);
     }
     if (!replica_serves (self, place.partition, slot, false)) {
-        s_complain (self, place, "the slot's owner has a copy", effects);
+        s_complain (self, place, "the slot's owner has a copy");
         return s_replace (self, place, record);
     }
     size_t noted = damage_find (&self->damage, place);
@@ -139,11 +137,10 @@ int reads_damaged (replica_t *self, place_t place, uint8_t slot, bool hint, stor
                     ? "requests for it are refused; the slot is rebuilt from the other replicas"
                     : "requests for it are refused; the slot is rebuilt from the other replicas, "
                       "which are being rebuilt too: if `get` of its key fails after that, write it "
-                      "again or delete it (`cartwheel export` names it)",
-                effects);
+                      "again or delete it (`cartwheel export` names it)");
     uint64_t version = replica_version (self, place.partition, slot, false);
     if (damage_note (&self->damage, place, version, self->now_us))
-        s_tell (self, place, slot, effects);
+        s_tell (self, place, slot);
     return RECORDS_DAMAGED;
 }
 
@@ -180,19 +177,18 @@ int reads_settle (replica_t *self)
     return STORE_OK;
 }
 
-int reads_load (replica_t *self, place_t place, uint8_t slot, bool hint, stored_t *record,
-                effects_t *effects)
+int reads_load (replica_t *self, place_t place, uint8_t slot, bool hint, stored_t *record)
 {
     if (hint) /* It may have been merged with the record (merged_read.h). */
         unflushed_note_read (&self->records.unflushed, place.hash);
     int rc = hint ? hints_load (&self->hints, place, slot, record)
                   : records_load (&self->records, place, record);
-    return rc == RECORDS_DAMAGED ? reads_damaged (self, place, slot, hint, record, effects) : rc;
+    return rc == RECORDS_DAMAGED ? reads_damaged (self, place, slot, hint, record) : rc;
 }
 
-int reads_load_own (replica_t *self, place_t place, stored_t *record, effects_t *effects)
+int reads_load_own (replica_t *self, place_t place, stored_t *record)
 {
     int slot = ring_slot_of (self->ring, place.partition, ring_self (self->ring));
     return slot < 0 ? records_load (&self->records, place, record)
-                    : reads_load (self, place, (uint8_t) slot, false, record, effects);
+                    : reads_load (self, place, (uint8_t) slot, false, record);
 }

@@ -18,22 +18,20 @@
 
 /*  Reads the record of a key in slot `slot`, or its hint. Returns as records_load does; for a
  *  damaged record, as reads_damaged does. */
-int reads_load (replica_t *self, place_t place, uint8_t slot, bool hint, stored_t *record,
-                effects_t *effects);
+int reads_load (replica_t *self, place_t place, uint8_t slot, bool hint, stored_t *record);
 
 /*  Calls reads_load for this node's slot of the partition. If the node has none, damage is not
  *  handled, because cleanup drops the record anyway. */
-int reads_load_own (replica_t *self, place_t place, stored_t *record, effects_t *effects);
+int reads_load_own (replica_t *self, place_t place, stored_t *record);
 
 /*  Handles a damaged record. RECORDS_DAMAGED: refuse the request; gossip was told. STORE_ABSENT:
  *  the record was deleted, because another node has it or the slot is being rebuilt. STORE_OK:
  *  `record` is the state that replaces it. STORE_FAILED. */
-int reads_damaged (replica_t *self, place_t place, uint8_t slot, bool hint, stored_t *record,
-                   effects_t *effects);
+int reads_damaged (replica_t *self, place_t place, uint8_t slot, bool hint, stored_t *record);
 
 /*  Deletes damaged hints. The slot's owner gets the keys from other replicas, or a report of the
  *  loss if there are none. Takes the list. Returns STORE_OK or STORE_FAILED. */
-int reads_lose_hints (replica_t *self, damaged_hints_t *damaged, effects_t *effects);
+int reads_lose_hints (replica_t *self, damaged_hints_t *damaged);
 
 /*  Drops damaged records of slots whose rebuild has begun. Returns STORE_OK or STORE_FAILED. */
 int reads_settle (replica_t *self);

@@ -41,7 +41,7 @@ static bool s_sound (const number_list_t *nodes, unsigned depth)
 
 /* ---- hashes ---- */
 
-void repair_source_roots (replica_t *self, const message_t *message, effects_t *effects)
+void repair_source_roots (replica_t *self, const message_t *message)
 {
     const slot_id_list_t *ids = &message->roots.ids;
     message_t *reply = message_new (MESSAGE_roots_reply);
@@ -56,7 +56,7 @@ void repair_source_roots (replica_t *self, const message_t *message, effects_t *
         roots->items[i].served = true;
         roots->items[i].hash = merkle_hash (&self->records.merkle, id->partition, 0, 0);
     }
-    effects_send (effects, message->from, &reply);
+    effects_send (EFFECTS (self), message->from, &reply);
 }
 
 static void s_fill_branches (const merkle_t *merkle, const branches_t *branches,
@@ -80,7 +80,7 @@ static bool s_has_other_stages (const replica_t *self, const branches_t *branche
                                   ring_stages (self->ring, branches->id.partition);
 }
 
-void repair_source_branches (replica_t *self, const message_t *message, effects_t *effects)
+void repair_source_branches (replica_t *self, const message_t *message)
 {
     const branches_t *branches = &message->branches;
     const merkle_t *merkle = &self->records.merkle;
@@ -93,7 +93,7 @@ void repair_source_branches (replica_t *self, const message_t *message, effects_
         reply->branches_reply.status = STATUS_BAD_REQUEST;
     else if (metadata_fence (self, branches->id.partition, &branches->rows) != STORE_OK) {
         message_destroy (&reply);
-        replica_halt (self, effects);
+        replica_halt (self);
         return;
     } else if (tombstones_hidden (self, branches->id.partition) || /* by the fence's rows */
                s_has_other_stages (self, branches))
@@ -107,7 +107,7 @@ void repair_source_branches (replica_t *self, const message_t *message, effects_
             return;
         }
     }
-    effects_send (effects, message->from, &reply);
+    effects_send (EFFECTS (self), message->from, &reply);
 }
 
 /* ---- keys ---- */
@@ -158,8 +158,7 @@ static int s_visit_leaf (replica_t *self, const leaves_t *leaves, size_t index, 
 
 /*  Lists whole leaves in order until enough records were read, and sets the reply's status. After a
  *  cold leaf it goes on only to note the pages of the next ones. */
-static int s_list (replica_t *self, const leaves_t *leaves, leaves_reply_t *reply,
-                   effects_t *effects)
+static int s_list (replica_t *self, const leaves_t *leaves, leaves_reply_t *reply)
 {
     leaf_walk_t walk = {.entries = &reply->entries};
     int rc = STORE_OK;
@@ -176,7 +175,7 @@ static int s_list (replica_t *self, const leaves_t *leaves, leaves_reply_t *repl
     }
     stored_t instead = {.live = 0};
     if (rc == STORE_OK && walk.damaged &&
-        reads_damaged (self, walk.bad, leaves->id.slot, false, &instead, effects) == STORE_FAILED)
+        reads_damaged (self, walk.bad, leaves->id.slot, false, &instead) == STORE_FAILED)
         rc = STORE_FAILED;
     bytes_clear (&walk.bad.key);
     if (instead.object.size == 0) /* else the leaf has changed */
@@ -184,7 +183,7 @@ static int s_list (replica_t *self, const leaves_t *leaves, leaves_reply_t *repl
     return rc;
 }
 
-int repair_source_leaves (replica_t *self, const message_t *message, effects_t *effects)
+int repair_source_leaves (replica_t *self, const message_t *message)
 {
     const leaves_t *leaves = &message->leaves;
     message_t *answer = message_new (MESSAGE_leaves_reply);
@@ -196,12 +195,12 @@ int repair_source_leaves (replica_t *self, const message_t *message, effects_t *
     bool serves =
         s_serves (self, &leaves->id, message) && !disk_space_stops_copy (self, message, leaves->id);
     if (serves && s_sound (&leaves->leaves, self->records.merkle.depth))
-        rc = s_list (self, leaves, reply, effects);
+        rc = s_list (self, leaves, reply);
     else if (serves)
         reply->status = STATUS_BAD_REQUEST;
     reply->result = reply->status == STATUS_OK ? RESULT_FOUND : RESULT_REFUSED;
     if (rc == STORE_OK)
-        effects_send (effects, message->from, &answer);
+        effects_send (EFFECTS (self), message->from, &answer);
     message_destroy (&answer);
     return rc;
 }
@@ -231,11 +230,10 @@ static bool s_find_one (void *argument, place_t place, const stored_t *header)
 }
 
 /*  Appends the key's record. STORE_OK, STORE_FAILED, or RECORDS_DAMAGED. */
-static int s_copy (replica_t *self, place_t place, uint8_t slot, key_state_list_t *copies,
-                   effects_t *effects)
+static int s_copy (replica_t *self, place_t place, uint8_t slot, key_state_list_t *copies)
 {
     stored_t record;
-    int rc = reads_load (self, place, slot, false, &record, effects);
+    int rc = reads_load (self, place, slot, false, &record);
     if (rc != STORE_OK)
         return rc == STORE_ABSENT ? STORE_OK : rc;
     copies->items = memory_grow (copies->items, copies->count, sizeof *copies->items);
@@ -286,7 +284,7 @@ static int s_look_ahead (replica_t *self, const fetch_t *fetch, size_t index, si
 
 /*  Adds the keys of the next hashes to the task's reply. STORE_OK if that is complete or full; else
  *  BACKLOG_AGAIN, STORE_COLD, STORE_FAILED or RECORDS_DAMAGED. */
-static int s_fetch (replica_t *self, task_t *task, effects_t *effects)
+static int s_fetch (replica_t *self, task_t *task)
 {
     const fetch_t *fetch = &task->message->fetch;
     fetch_reply_t *reply = &task->reply->fetch_reply;
@@ -299,7 +297,7 @@ static int s_fetch (replica_t *self, task_t *task, effects_t *effects)
         bool room = !finding.full && reply->copies.count + finding.count <= COPIES_MAX;
         for (size_t i = 0; i < finding.count && rc == STORE_OK && room; i++)
             rc = s_copy (self, s_place (fetch, reply->covered, finding.keys[i]), fetch->id.slot,
-                         &reply->copies, effects);
+                         &reply->copies);
         s_finding_clear (&finding);
         if (rc == STORE_COLD && task->bytes > HELD_BYTES)
             return STORE_OK;
@@ -323,7 +321,7 @@ static bool s_within (const replica_t *self, const fetch_t *fetch)
     return fetch->keys.count > 0;
 }
 
-int repair_source_fetch (replica_t *self, task_t *task, effects_t *effects)
+int repair_source_fetch (replica_t *self, task_t *task)
 {
     const message_t *message = task->message;
     const fetch_t *fetch = &message->fetch;
@@ -335,7 +333,7 @@ int repair_source_fetch (replica_t *self, task_t *task, effects_t *effects)
     if (s_serves (self, &fetch->id, message) && !s_within (self, fetch))
         status = STATUS_BAD_REQUEST;
     else if (s_serves (self, &fetch->id, message)) {
-        int rc = s_fetch (self, task, effects);
+        int rc = s_fetch (self, task);
         if (rc != STORE_OK && rc != RECORDS_DAMAGED)
             return rc;
         status = rc == RECORDS_DAMAGED            ? STATUS_INTERNAL
@@ -348,6 +346,6 @@ int repair_source_fetch (replica_t *self, task_t *task, effects_t *effects)
     }
     reply->fetch_reply.status = (uint8_t) status;
     reply->fetch_reply.result = status == STATUS_OK ? RESULT_FOUND : RESULT_REFUSED;
-    effects_send (effects, message->from, &task->reply);
+    effects_send (EFFECTS (self), message->from, &task->reply);
     return STORE_OK;
 }

@@ -11,12 +11,12 @@
 
 #include "replica_state.h"
 
-void repair_source_roots (replica_t *self, const message_t *message, effects_t *effects);
-void repair_source_branches (replica_t *self, const message_t *message, effects_t *effects);
+void repair_source_roots (replica_t *self, const message_t *message);
+void repair_source_branches (replica_t *self, const message_t *message);
 /*  Returns STORE_OK, or STORE_COLD or STORE_FAILED without an answer. */
-int repair_source_leaves (replica_t *self, const message_t *message, effects_t *effects);
+int repair_source_leaves (replica_t *self, const message_t *message);
 /*  Returns like repair_source_leaves, or BACKLOG_AGAIN: it copies a few states in each call, and
  *  the task keeps them. */
-int repair_source_fetch (replica_t *self, task_t *task, effects_t *effects);
+int repair_source_fetch (replica_t *self, task_t *task);
 
 #endif

@@ -5,10 +5,10 @@
 
 #define COMPLAINT_US 10000000u /* between two log lines about the same kind of trouble */
 
-void replica_halt (replica_t *self, effects_t *effects)
+void replica_halt (replica_t *self)
 {
     if (!self->halted)
-        effects_halt (effects, "%s", store_error (self->store));
+        effects_halt (EFFECTS (self), "%s", store_error (self->store));
     self->halted = true;
 }
 
@@ -78,13 +78,12 @@ bool replica_has_unflushed_rows (const replica_t *self)
     return self->rows_open || self->rows_sequence > self->flushed;
 }
 
-void replica_answer (replica_t *self, address_t to, message_t **answer_p, const slot_list_t *rows,
-                     effects_t *effects)
+void replica_answer (replica_t *self, address_t to, message_t **answer_p, const slot_list_t *rows)
 {
     if (rows->count > 0 && replica_has_unflushed_rows (self))
         commit_queue_add (&self->flushes, to, answer_p, true);
     else
-        effects_send (effects, to, answer_p);
+        effects_send (EFFECTS (self), to, answer_p);
 }
 
 commit_queue_t *replica_acks (replica_t *self, const message_t *ack)
@@ -103,11 +102,11 @@ void replica_note_time (replica_t *self, uint64_t **times, uint32_t partition)
         (*times)[partition] = self->now_us;
 }
 
-void replica_use (const replica_t *self, uint32_t capabilities, effects_t *effects)
+void replica_use (replica_t *self, uint32_t capabilities)
 {
     if ((capabilities & ~ring_identity (self->ring)->used) == 0)
         return;
     message_t *message = message_new (MESSAGE_use_capabilities);
     message->use_capabilities.capabilities = capabilities;
-    effects_send_here (effects, ROLE_GOSSIP, &message);
+    effects_send_here (EFFECTS (self), ROLE_GOSSIP, &message);
 }

@@ -85,10 +85,11 @@ void unflushed_note_read (unflushed_t *self, uint64_t hash)
         self->read = sequence;
 }
 
-unflushed_lengths_t unflushed_begin (replica_t *replica, uint64_t read, const effects_t *effects)
+unflushed_lengths_t unflushed_begin (replica_t *replica, uint64_t read)
 {
     replica->records.unflushed.read = read;
-    return (unflushed_lengths_t){effects->count, replica->commits.count, replica->acks.count};
+    return (unflushed_lengths_t){EFFECTS (replica)->count, replica->commits.count,
+                                 replica->acks.count};
 }
 
 static void s_hold (replica_t *replica, address_t to, message_t **message_p)
@@ -109,22 +110,22 @@ static void s_hold_queued (replica_t *replica, commit_queue_t *queue, size_t kep
     queue->count = kept;
 }
 
-uint64_t unflushed_end (replica_t *replica, unflushed_lengths_t lengths, effects_t *effects)
+uint64_t unflushed_end (replica_t *replica, unflushed_lengths_t lengths)
 {
     uint64_t read = replica->records.unflushed.read;
     if (read <= replica->flushed)
         return 0;
     size_t kept = lengths.effects;
-    for (size_t i = kept; i < effects->count; i++) {
-        effect_t *effect = &effects->items[i];
+    for (size_t i = kept; i < EFFECTS (replica)->count; i++) {
+        effect_t *effect = &EFFECTS (replica)->items[i];
         /* Gossip and the monitor get no states, and must hear of a fault at once. */
         if (effect->kind == EFFECT_SEND && effect->to.role != ROLE_GOSSIP &&
             effect->to.role != ROLE_MONITOR)
             s_hold (replica, effect->to, &effect->message);
         else
-            effects->items[kept++] = *effect;
+            EFFECTS (replica)->items[kept++] = *effect;
     }
-    effects->count = kept;
+    EFFECTS (replica)->count = kept;
     s_hold_queued (replica, &replica->commits, lengths.commits);
     s_hold_queued (replica, &replica->acks, lengths.acks);
     return read;

@@ -52,8 +52,7 @@ void unflushed_note_read (unflushed_t *self, uint64_t hash);
 /*  Call around each piece of work that may send what it reads. Work that takes several steps passes
  *  the result of the last unflushed_end as `read`, and other work 0. If the disk has flushed
  *  nothing for LIMIT_PARKED_MS, the messages are lost. */
-unflushed_lengths_t unflushed_begin (struct replica *replica, uint64_t read,
-                                     const effects_t *effects);
-uint64_t unflushed_end (struct replica *replica, unflushed_lengths_t lengths, effects_t *effects);
+unflushed_lengths_t unflushed_begin (struct replica *replica, uint64_t read);
+uint64_t unflushed_end (struct replica *replica, unflushed_lengths_t lengths);
 
 #endif

@@ -52,7 +52,7 @@ static int64_t s_allowed_ms (const sim_t *sim, const node_t *node)
     const member_t *members = ring_members (coordinator->ring, &count);
     for (size_t i = 0; i < count; i++) {
         if (members[i].state > MEMBER_LEAVING ||
-            ring_wall_ms (coordinator->ring, members[i].node, 0, coordinator->stepped_us) == 0)
+            ring_wall_ms (coordinator->ring, members[i].node, 0, coordinator->now_us) == 0)
             continue;
         int64_t trip_us = (int64_t) ring_distance_us (coordinator->ring, members[i].node);
         int64_t late_ms =

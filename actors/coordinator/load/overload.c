@@ -104,7 +104,7 @@ static unsigned s_need (const coordinator_t *self, op_t op, const request_t *req
 /*  Pings the owners of the key. Returns an owner whose delay is at least `limit_us`, if the request
  *  cannot do without such owners, and otherwise 0. */
 static uint64_t s_find_queue (coordinator_t *self, op_t op, const request_t *request,
-                              uint64_t limit_us, effects_t *effects)
+                              uint64_t limit_us)
 {
     const ring_t *ring = self->ring;
     uint32_t partition = ring_partition (self->settings.partitions, hash_bytes (request->key));
@@ -118,7 +118,7 @@ static uint64_t s_find_queue (coordinator_t *self, op_t op, const request_t *req
         if (ring_has_regions (ring) &&
             region_id (owner->region) != ring_local_region (ring, partition))
             continue;
-        pings_send (self, row->owner, PING_US, effects);
+        pings_send (self, row->owner, PING_US);
         if (pings_delay_us (self, row->owner, s_needs_flush (op)) >= limit_us)
             queued = row->owner;
         else
@@ -126,7 +126,7 @@ static uint64_t s_find_queue (coordinator_t *self, op_t op, const request_t *req
     }
     /* The replica here applies each conditional write, whether or not it is an owner. */
     if (HAS (request, request, if_unchanged)) {
-        pings_send (self, ring_self (ring), PING_US, effects);
+        pings_send (self, ring_self (ring), PING_US);
         if (pings_delay_us (self, ring_self (ring), false) >= limit_us)
             return ring_self (ring);
     }
@@ -154,60 +154,59 @@ static void s_note_cause (overload_t *self, shortage_t cause, uint64_t now_us)
  *  Before pings show a long queue, a few large values have made it too long. Such a queue is also
  *  often empty for a moment, so it counts for a while. */
 static bool s_detect_queue (coordinator_t *self, op_t op, const request_t *request,
-                            uint64_t percent_us, effects_t *effects)
+                            uint64_t percent_us)
 {
     overload_t *overload = &self->overload;
-    uint64_t now_us = self->stepped_us;
     bool heavy = s_is_heavy (overload, self->unanswered);
-    const shares_t *shares = heavy || overload_lasts (overload, now_us) ? &s_lasts : &s_begins;
+    const shares_t *shares =
+        heavy || overload_lasts (overload, self->now_us) ? &s_lasts : &s_begins;
     uint64_t delay_us = shares->delay * percent_us;
     delay_us = delay_us > shares->delay_min_us ? delay_us : shares->delay_min_us;
-    uint64_t owner = s_find_queue (self, op, request, delay_us, effects);
+    uint64_t owner = s_find_queue (self, op, request, delay_us);
     if (owner != 0)
-        s_note_cause (overload, pings_blame (self, owner, s_needs_flush (op)), now_us);
+        s_note_cause (overload, pings_blame (self, owner, s_needs_flush (op)), self->now_us);
     if (!heavy || !s_needs_flush (op))
         return owner != 0;
     if (owner != 0)
-        overload->queued_us = now_us + LASTS_US;
-    return now_us < overload->queued_us;
+        overload->queued_us = self->now_us + LASTS_US;
+    return self->now_us < overload->queued_us;
 }
 
-bool overload_shed (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
-                    effects_t *effects)
+bool overload_shed (coordinator_t *self, op_t op, const request_t *request, const event_t *event)
 {
     overload_t *overload = &self->overload;
-    s_count_time (overload, self->unanswered, event->now_us);
+    s_count_time (overload, self->unanswered, self->now_us);
     bool busy = s_is_busy (overload, self->unanswered) && overload->busy_us >= PING_US / 2;
     /* Two large writes from each coordinator can fill the queues. */
     bool large =
         s_needs_flush (op) && event->frame.size >= OVERLOAD_LARGE_BYTES &&
-        (overload->bytes >= OVERLOAD_LARGE_BYTES || overload_lasts (overload, event->now_us));
+        (overload->bytes >= OVERLOAD_LARGE_BYTES || overload_lasts (overload, self->now_us));
     if ((!busy && !large) || self->ring == NULL || !HAS (request, request, key) ||
         op == OP_INSPECT || op == OP_TURN)
         return false;
     uint64_t wait_us = busy ? s_wait_us (overload, self->unanswered, s_needs_flush (op)) : 0;
-    if (!large && wait_us < PING_US && event->now_us >= overload->slow_us)
+    if (!large && wait_us < PING_US && self->now_us >= overload->slow_us)
         return false;
     uint64_t timeout_us =
         1000 *
         (uint64_t) (HAS (request, request, timeout) ? request->timeout : self->settings.timeout_ms);
     uint64_t percent_us = (timeout_us > TIMEOUT_MIN_US ? timeout_us : TIMEOUT_MIN_US) / 100;
     bool tight =
-        overload_lasts (overload, event->now_us) && event->now_us < overload->wait_limit_until_us;
+        overload_lasts (overload, self->now_us) && self->now_us < overload->wait_limit_until_us;
     const shares_t *waits = tight ? &s_lasts : &s_begins;
     uint64_t limit_us =
         percent_us * (event->unanswered >= MANY_REQUESTS_COUNT ? waits->wait_heavy : waits->wait);
-    bool queue = s_detect_queue (self, op, request, percent_us, effects);
+    bool queue = s_detect_queue (self, op, request, percent_us);
     /* The queues alone may be too long for a write. */
     if (queue && wait_us < limit_us && s_needs_flush (op) &&
-        s_find_queue (self, op, request, limit_us, effects) != 0)
+        s_find_queue (self, op, request, limit_us) != 0)
         wait_us = limit_us;
     if (!queue || wait_us < limit_us)
         return false;
-    overload->until_us = event->now_us + LASTS_US;
+    overload->until_us = self->now_us + LASTS_US;
     if (!tight)
-        overload->wait_limit_until_us = event->now_us + TIGHT_US;
-    overload->refused_us = event->now_us;
+        overload->wait_limit_until_us = self->now_us + TIGHT_US;
+    overload->refused_us = self->now_us;
     return true;
 }
 
@@ -217,8 +216,8 @@ void overload_note_full (coordinator_t *self)
     bool disk =
         self->paths.disk_ticks > 1 || 2 * stats->disk_waiting > self->unanswered ||
         (self->ring != NULL && pings_blame (self, ring_self (self->ring), true) == SHORTAGE_DISK);
-    s_note_cause (&self->overload, disk ? SHORTAGE_DISK : SHORTAGE_CPU, self->stepped_us);
-    self->overload.refused_us = self->stepped_us;
+    s_note_cause (&self->overload, disk ? SHORTAGE_DISK : SHORTAGE_CPU, self->now_us);
+    self->overload.refused_us = self->now_us;
 }
 
 shortage_t overload_shortage (const overload_t *self, uint64_t now_us)

@@ -47,8 +47,7 @@ typedef struct {
 
 /*  Returns true if the request has to be refused. Call for each request, before it counts as
  *  unanswered. */
-bool overload_shed (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
-                    effects_t *effects);
+bool overload_shed (coordinator_t *self, op_t op, const request_t *request, const event_t *event);
 /*  Call when an operation begins to count as unanswered. */
 void overload_note_start (overload_t *self, operation_t *operation, uint64_t usual_bytes);
 /*  Call for each reply to a client's operation, while that counts as unanswered. */

@@ -67,22 +67,21 @@ static bool s_is_mesh (const ring_t *ring)
 
 /* ---- this node's checks ---- */
 
-static void s_count_silence (const coordinator_t *self, const member_t *member, path_t *path,
-                             effects_t *effects)
+static void s_count_silence (coordinator_t *self, const member_t *member, path_t *path)
 {
     uint8_t refuses = s_refuses (self, member->node);
     path->silent_ticks = refuses & REFUSES_STALLED ? 0 : path->silent_ticks + 1;
     /* A congested peer still sends answers, so only the delay of a ping shows the congestion. */
     uint64_t missed_us = peer_health_find (&self->peer_health, member->node)->missed_us;
-    if (path->pinged_us > 0 && self->stepped_us - path->pinged_us > SLOW_US)
-        path->slow_us = self->stepped_us;
-    else if (path->pinged_us == 0 && missed_us > 0 && self->stepped_us - missed_us < RECENT_US)
-        path->pinged_us = self->stepped_us;
+    if (path->pinged_us > 0 && self->now_us - path->pinged_us > SLOW_US)
+        path->slow_us = self->now_us;
+    else if (path->pinged_us == 0 && missed_us > 0 && self->now_us - missed_us < RECENT_US)
+        path->pinged_us = self->now_us;
     if (path->silent_ticks >= PING_TICKS || path->pinged_us > 0 || path->awaited ||
         !self->paths.checked || (refuses & REFUSES_UNCHECKED))
-        pings_probe (self, member->node, effects);
+        pings_probe (self, member->node);
     if (path->silent_ticks == CLOSED_TICKS)
-        effects_log (effects, LEVEL_WARNING,
+        effects_log (EFFECTS (self), LEVEL_WARNING,
                      "%.*s answers gossip, but not at its peer port %.*s; open that port, or "
                      "correct its advertise/peer",
                      (int) member->name.size, (const char *) member->name.data,
@@ -97,7 +96,7 @@ static bool s_is_new_shard (const coordinator_t *self, const member_t *member)
 }
 
 /*  Pings each process that gossip has newly reached, and at a `tick` the silent ones. */
-static void s_check_peers (coordinator_t *self, bool tick, effects_t *effects)
+static void s_check_peers (coordinator_t *self, bool tick)
 {
     bool all = s_is_mesh (self->ring) ||
                s_is_new_shard (self, ring_member (self->ring, ring_self (self->ring)));
@@ -113,11 +112,11 @@ static void s_check_peers (coordinator_t *self, bool tick, effects_t *effects)
         if (nonce != path->nonce) {
             *path = (path_t){.nonce = nonce, .awaited = watched, .lost_ticks = path->lost_ticks};
             if (watched)
-                pings_probe (self, member->node, effects);
+                pings_probe (self, member->node);
         } else if (tick && nonce != 0 &&
                    (watched || path->awaited || path->silent_ticks > 0 || path->pinged_us > 0 ||
                     peer_health_suspects (&self->peer_health, member->node)))
-            s_count_silence (self, member, path, effects);
+            s_count_silence (self, member, path);
     }
 }
 
@@ -132,12 +131,12 @@ static bool s_wants_cpu (const paths_t *paths)
     return paths->is_runnable (ROLE_REPLICA) || paths->is_runnable (ROLE_CHECKPOINTER);
 }
 
-static void s_check_disk (coordinator_t *self, effects_t *effects)
+static void s_check_disk (coordinator_t *self)
 {
     /* If `stats` events are frequent, their own requests to the replica suffice. */
     if (++self->paths.disk_ticks >= PING_TICKS && self->settings.monitor_ms > PING_TICKS * 1000) {
         message_t *message = message_new (MESSAGE_store_stats);
-        effects_send_here (effects, ROLE_REPLICA, &message);
+        effects_send_here (EFFECTS (self), ROLE_REPLICA, &message);
     }
     paths_t *paths = &self->paths;
     unsigned samples = paths->disk_ticks > SAMPLED_TICKS ? paths->disk_ticks - SAMPLED_TICKS : 0;
@@ -145,12 +144,12 @@ static void s_check_disk (coordinator_t *self, effects_t *effects)
     paths->replica_answered = false;
     paths->report.starved = 2 * paths->cpu_ticks > samples;
     if (paths->disk_ticks == STALLED_TICKS && paths->report.starved)
-        effects_log (effects, LEVEL_WARNING,
+        effects_log (EFFECTS (self), LEVEL_WARNING,
                      "the store has lacked CPU time for %u s, so writes are late here; stop other "
                      "programs on this machine, or raise the node's CPU limit",
                      STALLED_TICKS);
     else if (paths->disk_ticks == STALLED_TICKS)
-        effects_log (effects, LEVEL_WARNING,
+        effects_log (EFFECTS (self), LEVEL_WARNING,
                      "the disk has not answered for %u s, so this node stores no writes; check the "
                      "volume of node/data",
                      STALLED_TICKS);
@@ -175,7 +174,7 @@ static bool s_is_witness (const coordinator_t *self, uint64_t node)
 }
 
 /*  Ends the check of a joining node's ports, if it has passed. */
-static void s_check_join (coordinator_t *self, effects_t *effects)
+static void s_check_join (coordinator_t *self)
 {
     paths_t *paths = &self->paths;
     const member_t *own = ring_member (self->ring, ring_self (self->ring));
@@ -183,24 +182,24 @@ static void s_check_join (coordinator_t *self, effects_t *effects)
         return;
     paths->checked = own->state != MEMBER_JOINING || (paths->answered && paths->pinged);
     if (paths->checked && own->state <= MEMBER_LEAVING && self->settings.seeds_count > 0)
-        effects_log (effects, LEVEL_NOTICE, "%s serves clients at %s", self->settings.name,
+        effects_log (EFFECTS (self), LEVEL_NOTICE, "%s serves clients at %s", self->settings.name,
                      self->settings.client);
 }
 
-static void s_explain_join (const coordinator_t *self, effects_t *effects)
+static void s_explain_join (coordinator_t *self)
 {
     if (self->settings.shard > 0)
-        effects_log (effects, LEVEL_WARNING,
+        effects_log (EFFECTS (self), LEVEL_WARNING,
                      "this shard takes no slots, because no other machine reaches it at %s and %s; "
                      "open those ports, and %s for clients",
                      self->settings.peer, self->settings.gossip, self->settings.client);
     else if (self->paths.answered)
-        effects_log (effects, LEVEL_WARNING,
+        effects_log (EFFECTS (self), LEVEL_WARNING,
                      "this node takes no slots, because no member reaches its peer port %s; open "
                      "that port, or correct advertise/peer",
                      self->settings.peer);
     else
-        effects_log (effects, LEVEL_WARNING,
+        effects_log (EFFECTS (self), LEVEL_WARNING,
                      "this node takes no slots, because it reaches the peer port of no member; "
                      "open those ports");
 }
@@ -208,7 +207,7 @@ static void s_explain_join (const coordinator_t *self, effects_t *effects)
 /* ---- reports ---- */
 
 /*  Sends this node's report to gossip, if its REFUSES_ bits have changed or `always` is set. */
-static void s_report (coordinator_t *self, bool always, effects_t *effects)
+static void s_report (coordinator_t *self, bool always)
 {
     paths_t *paths = &self->paths;
     uint8_t refuses = (uint8_t) ((paths->checked ? 0 : REFUSES_UNCHECKED) |
@@ -217,10 +216,10 @@ static void s_report (coordinator_t *self, bool always, effects_t *effects)
     if (!always && refuses == paths->report.refuses)
         return;
     paths->report.refuses = refuses;
-    paths->report.shortage = (uint8_t) overload_shortage (&self->overload, self->stepped_us);
+    paths->report.shortage = (uint8_t) overload_shortage (&self->overload, self->now_us);
     message_t *message = message_new (MESSAGE_path_report);
     message->path_report = paths->report;
-    effects_send_here (effects, ROLE_GOSSIP, &message);
+    effects_send_here (EFFECTS (self), ROLE_GOSSIP, &message);
 }
 
 static void s_count_missed (coordinator_t *self)
@@ -273,23 +272,23 @@ static void s_compare (coordinator_t *self)
 
 /* ---- events ---- */
 
-void paths_start (coordinator_t *self, effects_t *effects)
+void paths_start (coordinator_t *self)
 {
-    s_report (self, true, effects);
+    s_report (self, true);
 }
 
-void paths_tick (coordinator_t *self, effects_t *effects)
+void paths_tick (coordinator_t *self)
 {
     if (self->ring == NULL)
         return;
     self->paths.backlog_ticks -= self->paths.backlog_ticks > 0;
-    s_check_disk (self, effects);
-    s_check_peers (self, true, effects);
+    s_check_disk (self);
+    s_check_peers (self, true);
     s_count_missed (self);
     s_compare (self);
     if (!self->paths.checked && ++self->paths.join_ticks == CLOSED_TICKS)
-        s_explain_join (self, effects);
-    s_report (self, true, effects);
+        s_explain_join (self);
+    s_report (self, true);
 }
 
 void paths_note_backlog (coordinator_t *self)
@@ -297,7 +296,7 @@ void paths_note_backlog (coordinator_t *self)
     self->paths.backlog_ticks = BACKLOG_TICKS;
 }
 
-void paths_take (coordinator_t *self, const message_t *message, effects_t *effects)
+void paths_take (coordinator_t *self, const message_t *message)
 {
     paths_t *paths = &self->paths;
     if (self->ring == NULL || self->stopping)
@@ -315,12 +314,12 @@ void paths_take (coordinator_t *self, const message_t *message, effects_t *effec
     else if (message->type == MESSAGE_roots_reply) {
         paths->answered |= s_is_witness (self, message->from.node);
         peer_entry_t *peer = peer_health_reached (&self->peer_health, message->from.node);
-        if (peer != NULL && self->stepped_us - message->roots_reply.request <= SLOW_US)
+        if (peer != NULL && self->now_us - message->roots_reply.request <= SLOW_US)
             peer->path.pinged_us = 0;
     } else
-        s_check_peers (self, false, effects);
-    s_check_join (self, effects);
-    s_report (self, false, effects);
+        s_check_peers (self, false);
+    s_check_join (self);
+    s_report (self, false);
 }
 
 /* ---- results ---- */
@@ -347,7 +346,7 @@ void paths_describe (const coordinator_t *self, uint64_t node, member_status_t *
     if (!member->reachable && ring_reachable (self->ring, node))
         GIVE (member_status, member, fault, bytes_text (s_fault (self, node)));
     uint8_t shortage = node == ring_self (self->ring)
-                           ? (uint8_t) overload_shortage (&self->overload, self->stepped_us)
+                           ? (uint8_t) overload_shortage (&self->overload, self->now_us)
                            : ring_peer (self->ring, node)->shortage;
     if (member->reachable && shortage != SHORTAGE_NONE)
         GIVE (member_status, member, overload,
@@ -378,8 +377,8 @@ static bool s_is_slow (const coordinator_t *self, uint64_t node)
     path_t path = s_path (self, node);
     uint32_t age_ms = 0;
     if (path.nonce != 0 && s_is_mesh (self->ring))
-        ring_stamp (self->ring, node, self->stepped_us, &age_ms);
-    return age_ms > STALE_MS || (path.slow_us > 0 && self->stepped_us - path.slow_us < RECENT_US);
+        ring_stamp (self->ring, node, self->now_us, &age_ms);
+    return age_ms > STALE_MS || (path.slow_us > 0 && self->now_us - path.slow_us < RECENT_US);
 }
 
 bool paths_is_spare (const coordinator_t *self, uint64_t node)

@@ -19,14 +19,14 @@
 #include "core/availability.h"
 #include "actors/coordinator/coordinator_state.h"
 
-void paths_start (coordinator_t *self, effects_t *effects);
+void paths_start (coordinator_t *self);
 /*  Call once a second. */
-void paths_tick (coordinator_t *self, effects_t *effects);
+void paths_tick (coordinator_t *self);
 /*  This node delivers a backlog of hints. It reports REFUSES_COMPARISONS for the next seconds. */
 void paths_note_backlog (coordinator_t *self);
 /*  Call after each snapshot, peers, store_stats_reply, path_report and roots_reply, and with a ping
  *  that the replica here has passed on. The `request` of that ping names its sender. */
-void paths_take (coordinator_t *self, const message_t *message, effects_t *effects);
+void paths_take (coordinator_t *self, const message_t *message);
 
 /*  Returns true if gossip reaches the member, and neither its peer port nor its disk is silent.
  *  This function and the next need a ring. */

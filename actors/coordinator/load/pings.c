@@ -24,21 +24,20 @@ static const pings_t *s_find (const coordinator_t *self, uint64_t node)
     return peer != NULL ? &peer->pings : &none;
 }
 
-void pings_probe (const coordinator_t *self, uint64_t node, effects_t *effects)
+void pings_probe (coordinator_t *self, uint64_t node)
 {
     message_t *ping = message_new (MESSAGE_roots);
-    ping->roots.request = self->stepped_us;
-    effects_send (effects, (address_t){.node = node, .role = ROLE_REPLICA}, &ping);
+    ping->roots.request = self->now_us;
+    effects_send (EFFECTS (self), (address_t){.node = node, .role = ROLE_REPLICA}, &ping);
 }
 
-void pings_send (coordinator_t *self, uint64_t node, uint64_t interval_us, effects_t *effects)
+void pings_send (coordinator_t *self, uint64_t node, uint64_t interval_us)
 {
     peer_entry_t *peer = peer_health_entry (&self->peer_health, node);
     if (peer == NULL)
         return;
     pings_t *pings = &peer->pings;
-    uint64_t now_us = self->stepped_us;
-    if (now_us >= pings->sent_us + PEER_HEALTH_PING_US)
+    if (self->now_us >= pings->sent_us + PEER_HEALTH_PING_US)
         pings->open_us = pings->waited_us = pings->delay_us = pings->parked_us = pings->flush_us =
             0;
     if (pings->open_us != 0)
@@ -46,14 +45,14 @@ void pings_send (coordinator_t *self, uint64_t node, uint64_t interval_us, effec
                                                   PEER_HEALTH_MARGIN_US) +
                                  (pings->sent_us - pings->open_us),
                              REPEAT_MAX_US);
-    if (now_us < pings->sent_us + interval_us)
+    if (self->now_us < pings->sent_us + interval_us)
         return;
-    pings->sent_us = now_us;
+    pings->sent_us = self->now_us;
     if (pings->open_us == 0)
-        pings->open_us = now_us;
+        pings->open_us = self->now_us;
     if (pings->asked_us == 0)
-        pings->asked_us = now_us;
-    pings_probe (self, node == ring_self (self->ring) ? 0 : node, effects);
+        pings->asked_us = self->now_us;
+    pings_probe (self, node == ring_self (self->ring) ? 0 : node);
 }
 
 void pings_hear (pings_t *self, uint64_t now_us)
@@ -71,11 +70,11 @@ void pings_hear (pings_t *self, uint64_t now_us)
 void pings_take (coordinator_t *self, uint64_t node, const roots_reply_t *reply)
 {
     peer_entry_t *peer = peer_health_find (&self->peer_health, node);
-    uint64_t sent_us = reply->request, now_us = self->stepped_us;
-    if (peer == NULL || sent_us > now_us)
+    uint64_t sent_us = reply->request;
+    if (peer == NULL || sent_us > self->now_us)
         return;
     pings_t *pings = &peer->pings;
-    pings_hear (pings, now_us);
+    pings_hear (pings, self->now_us);
     if (sent_us < pings->drained_us)
         return;
     pings->drained_us = sent_us;
@@ -86,7 +85,7 @@ void pings_take (coordinator_t *self, uint64_t node, const roots_reply_t *reply)
     pings->idle = reply->idle;
     if (pings->open_us == 0 || sent_us < pings->open_us)
         return;
-    pings->delay_us = s_min (pings->waited_us, now_us - sent_us);
+    pings->delay_us = s_min (pings->waited_us, self->now_us - sent_us);
     pings->open_us = pings->waited_us = 0;
 }
 
@@ -97,12 +96,11 @@ bool pings_show_gone (const coordinator_t *self, uint64_t node, uint64_t request
            (pings->held == 0 || (int64_t) (request - pings->held) < 0);
 }
 
-bool pings_confirm_loss (coordinator_t *self, uint64_t node, uint64_t request, uint64_t sent_us,
-                         effects_t *effects)
+bool pings_confirm_loss (coordinator_t *self, uint64_t node, uint64_t request, uint64_t sent_us)
 {
     if (pings_show_gone (self, node, request, sent_us))
         return true;
-    pings_send (self, node, PEER_HEALTH_MARGIN_US / 2, effects);
+    pings_send (self, node, PEER_HEALTH_MARGIN_US / 2);
     return false;
 }
 
@@ -117,32 +115,32 @@ bool pings_show_loaded (const coordinator_t *self, const operation_t *operation,
                         const attempt_state_t *attempt, bool overloaded)
 {
     const pings_t *pings = s_find (self, attempt->node);
-    uint64_t sent_us = attempt->carried_us, now_us = self->stepped_us;
+    uint64_t sent_us = attempt->carried_us;
     bool queue = pings->flush_us >= QUEUE_US;
     if (operation->work_bytes < CROSS_REGION_LARGE_BYTES &&
         !((queue || overloaded) && pings_show_alive (self, attempt->node)))
         return false;
     if (sent_us == 0 || pings_show_gone (self, attempt->node, operation->id, sent_us))
         return false;
-    bool awaited = !operation->answered && now_us < operation->deadline_us;
-    if (now_us < pings->heard_us + PEER_HEALTH_PING_US &&
+    bool awaited = !operation->answered && self->now_us < operation->deadline_us;
+    if (self->now_us < pings->heard_us + PEER_HEALTH_PING_US &&
         (!awaited || (overloaded && pings_delay_us (self, attempt->node, true) >= QUEUE_US)))
         return true;
     /* A replica whose disk hangs still answers pings. One whose read hangs even stores other keys,
      * but it has passed the mint. */
     bool passed = attempt->minting && pings->drained_us > sent_us && !queue;
-    bool explained = now_us < sent_us + pings->flush_us; /* by the bytes before it */
+    bool explained = self->now_us < sent_us + pings->flush_us; /* by the bytes before it */
     if ((pings->stored_us <= sent_us || passed) && !explained && !operation->answered &&
-        2 * now_us >= operation->began_us + operation->deadline_us)
+        2 * self->now_us >= operation->began_us + operation->deadline_us)
         return false; /* Another node needs time to stand in. */
     uint64_t worked_us = attempt->minting ? pings->heard_us : pings->stored_us;
-    return now_us < (worked_us > sent_us ? worked_us : sent_us) + LOADED_US + pings->flush_us;
+    return self->now_us < (worked_us > sent_us ? worked_us : sent_us) + LOADED_US + pings->flush_us;
 }
 
 uint64_t pings_delay_us (const coordinator_t *self, uint64_t node, bool write)
 {
     const pings_t *pings = s_find (self, node);
-    if (self->stepped_us >= pings->sent_us + PEER_HEALTH_PING_US)
+    if (self->now_us >= pings->sent_us + PEER_HEALTH_PING_US)
         return 0;
     uint64_t delay_us = pings->waited_us > pings->delay_us ? pings->waited_us : pings->delay_us;
     return delay_us - s_min (delay_us, ring_distance_us (self->ring, node)) + pings->parked_us +
@@ -167,13 +165,13 @@ shortage_t pings_blame (const coordinator_t *self, uint64_t node, bool write)
 uint64_t pings_silence_us (const coordinator_t *self, uint64_t node)
 {
     const pings_t *pings = s_find (self, node);
-    bool silent = pings->asked_us != 0 && self->stepped_us < pings->sent_us + RECENT_US;
-    return silent ? self->stepped_us - pings->asked_us : 0;
+    bool silent = pings->asked_us != 0 && self->now_us < pings->sent_us + RECENT_US;
+    return silent ? self->now_us - pings->asked_us : 0;
 }
 
 bool pings_show_alive (const coordinator_t *self, uint64_t node)
 {
     const pings_t *pings = s_find (self, node);
-    return self->stepped_us < pings->heard_us + ALIVE_US + ring_distance_us (self->ring, node) &&
-           self->stepped_us >= pings->woke_us + ALIVE_US;
+    return self->now_us < pings->heard_us + ALIVE_US + ring_distance_us (self->ring, node) &&
+           self->now_us >= pings->woke_us + ALIVE_US;
 }

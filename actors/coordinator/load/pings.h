@@ -16,9 +16,9 @@
 #include "actors/coordinator/coordinator_state.h"
 
 /*  Sends a ping in any case. The `request` of its roots_reply is the time of this step. */
-void pings_probe (const coordinator_t *self, uint64_t node, effects_t *effects);
+void pings_probe (coordinator_t *self, uint64_t node);
 /*  Sends a ping, unless one is under way, or the last one is younger than `interval_us`. */
-void pings_send (coordinator_t *self, uint64_t node, uint64_t interval_us, effects_t *effects);
+void pings_send (coordinator_t *self, uint64_t node, uint64_t interval_us);
 /*  Takes a roots_reply of `node`. */
 void pings_take (coordinator_t *self, uint64_t node, const roots_reply_t *reply);
 /*  Call for each other message of a replica. */
@@ -27,8 +27,7 @@ void pings_hear (pings_t *self, uint64_t now_us);
 /*  Returns true if the node does not have a message of `request` from `sent_us` in any queue. */
 bool pings_show_gone (const coordinator_t *self, uint64_t node, uint64_t request, uint64_t sent_us);
 /*  Returns pings_show_gone, and sends a ping if the result is false. */
-bool pings_confirm_loss (coordinator_t *self, uint64_t node, uint64_t request, uint64_t sent_us,
-                         effects_t *effects);
+bool pings_confirm_loss (coordinator_t *self, uint64_t node, uint64_t request, uint64_t sent_us);
 
 /*  If the replica has answered others since `sent_us`, and may not have reached a message of that
  *  time, returns when it should answer the next one. Otherwise returns 0. */

@@ -31,11 +31,11 @@ static uint64_t s_client (const operation_t *operation)
            1;
 }
 
-static void s_send (const coordinator_t *self, uint64_t node, turn_t turn, effects_t *effects)
+static void s_send (coordinator_t *self, uint64_t node, turn_t turn)
 {
     message_t *message = message_new (MESSAGE_turn);
     message->turn = turn;
-    attempts_send (self, node, &message, effects);
+    attempts_send (self, node, &message);
 }
 
 /* ---- at the keeper ---- */
@@ -48,12 +48,12 @@ static void s_deliver (coordinator_t *self, uint64_t keeper, uint64_t request, t
     if (ask == NULL || ask->id != request || ask->op != OP_TURN || ask->turn.keeper != keeper)
         return;
     ask->turn.step = (uint8_t) answer;
-    operation_wake (ask, self->stepped_us);
-    if (self->next_due_us > self->stepped_us)
-        self->next_due_us = self->stepped_us;
+    operation_wake (ask, self->now_us);
+    if (self->next_due_us > self->now_us)
+        self->next_due_us = self->now_us;
 }
 
-static void s_serve (coordinator_t *self, const turn_t *turn, uint64_t client, effects_t *effects)
+static void s_serve (coordinator_t *self, const turn_t *turn, uint64_t client)
 {
     lease_place_t place = {.hash = turn->hash,
                            .lease_id = turn->holder,
@@ -62,60 +62,57 @@ static void s_serve (coordinator_t *self, const turn_t *turn, uint64_t client, e
                            .client = client,
                            .distance_us = 2 * ring_distance_us (self->ring, turn->node)};
     turn_step_t answer =
-        lease_queue_step (&self->lease_queue, (turn_step_t) turn->step, &place, self->stepped_us);
+        lease_queue_step (&self->lease_queue, (turn_step_t) turn->step, &place, self->now_us);
     if (answer <= TURN_END)
         return;
     if (place.node == ring_self (self->ring))
         s_deliver (self, place.node, place.request, answer);
     else
-        s_send (self, place.node, (turn_t){.request = place.request, .step = (uint8_t) answer},
-                effects);
+        s_send (self, place.node, (turn_t){.request = place.request, .step = (uint8_t) answer});
 }
 
-void leases_take (coordinator_t *self, const turn_t *turn, effects_t *effects)
+void leases_take (coordinator_t *self, const turn_t *turn)
 {
     if (self->ring == NULL || turn->node == 0 || turn->step > TURN_FULL)
         return;
     if (turn->step > TURN_END)
         s_deliver (self, turn->node, turn->request, (turn_step_t) turn->step);
     else
-        s_serve (self, turn, 0, effects);
+        s_serve (self, turn, 0);
 }
 
 bool leases_defer (coordinator_t *self, operation_t *write)
 {
     if (self->lease_queue.count == 0 ||
-        !lease_queue_defer (&self->lease_queue, write->hash, s_client (write), self->stepped_us))
+        !lease_queue_defer (&self->lease_queue, write->hash, s_client (write), self->now_us))
         return false;
-    operation_wake (write, self->stepped_us + DEFER_US);
+    operation_wake (write, self->now_us + DEFER_US);
     return true;
 }
 
 /* ---- at the client's node ---- */
 
 /*  One lost ping proves nothing, so a keeper is given up only by an ask that has waited for it. */
-static bool s_probe_keeper (coordinator_t *self, const turn_part_t *turn, uint64_t node,
-                            effects_t *effects)
+static bool s_probe_keeper (coordinator_t *self, const turn_part_t *turn, uint64_t node)
 {
     if (node == ring_self (self->ring))
         return true;
     if (!paths_serves (self, node))
         return false;
-    pings_send (self, node, ASK_US, effects);
+    pings_send (self, node, ASK_US);
     peer_entry_t *peer = peer_health_find (&self->peer_health, node);
     if (peer == NULL)
         return false;
     pings_t *pings = &peer->pings;
     uint64_t since_us = turn->since_us > pings->heard_us ? turn->since_us : pings->heard_us;
     if (node == turn->keeper &&
-        self->stepped_us >= since_us + SILENCE_US + ring_distance_us (self->ring, node))
-        pings->keeper_failed_us = self->stepped_us;
+        self->now_us >= since_us + SILENCE_US + ring_distance_us (self->ring, node))
+        pings->keeper_failed_us = self->now_us;
     return pings->keeper_failed_us <= pings->heard_us;
 }
 
 /*  Returns the keeper, or 0. The key's hash rotates the owners as in routing_table_homes. */
-static uint64_t s_find_keeper (coordinator_t *self, const operation_t *operation,
-                               effects_t *effects)
+static uint64_t s_find_keeper (coordinator_t *self, const operation_t *operation)
 {
     uint64_t owners[LIMIT_N];
     size_t count = 0;
@@ -126,13 +123,13 @@ static uint64_t s_find_keeper (coordinator_t *self, const operation_t *operation
     }
     for (size_t i = 0; i < count; i++) {
         uint64_t node = owners[((operation->hash & 0xffff) + i) % count];
-        if (s_probe_keeper (self, &operation->turn, node, effects))
+        if (s_probe_keeper (self, &operation->turn, node))
             return node;
     }
     return 0;
 }
 
-static void s_pass_on (coordinator_t *self, const operation_t *operation, effects_t *effects)
+static void s_pass_on (coordinator_t *self, const operation_t *operation)
 {
     const turn_t turn = {.request = operation->id,
                          .node = ring_self (self->ring),
@@ -140,37 +137,36 @@ static void s_pass_on (coordinator_t *self, const operation_t *operation, effect
                          .holder = operation->turn.lease_id,
                          .step = operation->turn.step};
     if (operation->turn.keeper == turn.node)
-        s_serve (self, &turn, s_client (operation), effects);
+        s_serve (self, &turn, s_client (operation));
     else if (operation->turn.keeper != 0)
-        s_send (self, operation->turn.keeper, turn, effects);
+        s_send (self, operation->turn.keeper, turn);
 }
 
-step_t leases_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                       effects_t *effects)
+step_t leases_advance (coordinator_t *self, operation_t *operation)
 {
     turn_part_t *turn = &operation->turn;
     if (turn->step <= TURN_END) {
-        uint64_t keeper = s_find_keeper (self, operation, effects);
-        turn->since_us = keeper == turn->keeper ? turn->since_us : now_us;
+        uint64_t keeper = s_find_keeper (self, operation);
+        turn->since_us = keeper == turn->keeper ? turn->since_us : self->now_us;
         turn->keeper = keeper;
         if (turn->step == TURN_ASK &&
             (turn->keeper == 0 || !stalls_has_majority (self, operation) ||
-             now_us >= operation->deadline_us))
+             self->now_us >= operation->deadline_us))
             turn->step = TURN_END;
-        s_pass_on (self, operation, effects);
+        s_pass_on (self, operation);
     }
     if (turn->step == TURN_ASK && self->stopping)
-        reply_failure_for (self, operation, effects, REASON_ASK_ANOTHER,
+        reply_failure_for (self, operation, REASON_ASK_ANOTHER,
                            "this node is stopping; ask another one");
     else if (turn->step == TURN_ASK)
-        operation_wake (operation, now_us + ASK_US);
+        operation_wake (operation, self->now_us + ASK_US);
     else {
         turn_reply_t reply = {0};
         if (turn->step == TURN_FREE || turn->step == TURN_AWAITED) {
             GIVE (turn_reply, &reply, granted, true);
             GIVE (turn_reply, &reply, waited, turn->step == TURN_AWAITED);
         }
-        REPLY (self, operation, turn_reply, &reply, STATUS_OK, effects);
+        REPLY (self, operation, turn_reply, &reply, STATUS_OK);
     }
     return (step_t){.done = operation->answered};
 }

@@ -20,11 +20,10 @@
 void leases_read (operation_t *operation, const request_t *request);
 
 /*  Begins a `turn`, or handles its tick. */
-step_t leases_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                       effects_t *effects);
+step_t leases_advance (coordinator_t *self, operation_t *operation);
 
 /*  Takes a MESSAGE_turn from the replica here. */
-void leases_take (coordinator_t *self, const turn_t *turn, effects_t *effects);
+void leases_take (coordinator_t *self, const turn_t *turn);
 
 /*  Returns true if a conditional write has to let the lessee's go first. It then gets a tick. */
 bool leases_defer (coordinator_t *self, operation_t *write);

@@ -38,7 +38,7 @@ static attempt_state_t *s_home (const coordinator_t *self, operation_t *operatio
 static bool s_has_steady_owners (const coordinator_t *self, const operation_t *operation)
 {
     const quorum_t *quorum = &operation->quorum;
-    uint64_t max_us = (operation->deadline_us - self->stepped_us) / TIMEOUT_SHARE;
+    uint64_t max_us = (operation->deadline_us - self->now_us) / TIMEOUT_SHARE;
     for (size_t i = 0; i < quorum->count; i++) {
         const attempt_state_t *owner = &quorum->items[i];
         if (owner->result != RESULT_PENDING || !paths_serves (self, owner->node) ||
@@ -65,8 +65,8 @@ void short_path_try (coordinator_t *self, operation_t *operation)
     if (home == NULL || self->settings.durability != DURABILITY_BATCH ||
         ring_has_regions (self->ring) ||
         !settings_allow_short_path (&self->settings, operation->write.value.size) ||
-        self->stepped_us >= operation->deadline_us ||
-        key_queue_is_long (&self->key_queue, operation, self->stepped_us) ||
+        self->now_us >= operation->deadline_us ||
+        key_queue_is_long (&self->key_queue, operation, self->now_us) ||
         !s_has_steady_owners (self, operation))
         return;
     for (size_t i = 0; i < operation->quorum.count; i++) {
@@ -78,12 +78,12 @@ void short_path_try (coordinator_t *self, operation_t *operation)
         return;
     phases_enter (operation, PROPOSER_SHORT_PREPARE);
     paxos->spared = ~(1u << peer->slot);
-    paxos->resume_us = self->stepped_us + s_patience_us (self, peer->node);
+    paxos->resume_us = self->now_us + s_patience_us (self, peer->node);
 }
 
 static short_path_outcome_t s_leave (coordinator_t *self, operation_t *operation)
 {
-    key_queue_note_long (&self->key_queue, operation, self->stepped_us);
+    key_queue_note_long (&self->key_queue, operation, self->now_us);
     return SHORT_PATH_LEFT;
 }
 
@@ -92,7 +92,7 @@ static short_path_outcome_t s_leave (coordinator_t *self, operation_t *operation
 static short_path_outcome_t s_await (coordinator_t *self, operation_t *operation, uint64_t node,
                                      uint64_t until_us)
 {
-    if (self->stepped_us < until_us) {
+    if (self->now_us < until_us) {
         operation_wake (operation, until_us);
         return SHORT_PATH_AWAITED;
     }
@@ -109,7 +109,7 @@ static short_path_outcome_t s_await (coordinator_t *self, operation_t *operation
 static short_path_outcome_t s_look (coordinator_t *self, operation_t *operation)
 {
     proposer_state_t *paxos = operation->paxos;
-    key_queue_note_long (&self->key_queue, operation, self->stepped_us);
+    key_queue_note_long (&self->key_queue, operation, self->now_us);
     memory_budget_drop (self, operation, &paxos->sent);
     paxos->spared &= ~(1u << s_home (self, operation)->slot);
     paxos->declined = true;
@@ -119,11 +119,10 @@ static short_path_outcome_t s_look (coordinator_t *self, operation_t *operation)
 
 /*  Enters PROPOSER_SHORT_ACCEPT. `base` and `data` are those of the peer's state, `seen`. */
 static void s_ask_home (coordinator_t *self, operation_t *operation, const object_t *seen,
-                        const object_t *base, bytes_t data, effects_t *effects)
+                        const object_t *base, bytes_t data)
 {
     proposer_state_t *paxos = operation->paxos;
-    uint64_t until_us =
-        self->stepped_us + HOME_FACTOR * s_patience_us (self, ring_self (self->ring));
+    uint64_t until_us = self->now_us + HOME_FACTOR * s_patience_us (self, ring_self (self->ring));
     uint8_t slot = s_home (self, operation)->slot;
     condition_note_ballots (operation, seen, base);
     message_t *message = condition_apply (self, operation, base, data);
@@ -134,7 +133,7 @@ static void s_ask_home (coordinator_t *self, operation_t *operation, const objec
     dry->accepted_us = paxos->previous.us;
     dry->accepted_id = paxos->previous.id;
     dry->accept_until_us = until_us < operation->deadline_us ? until_us : operation->deadline_us;
-    paxos->vote_began_us = self->stepped_us;
+    paxos->vote_began_us = self->now_us;
     paxos->resume_us = dry->accept_until_us;
     paxos->proposed = paxos->write.doubtful = true;
     phases_enter (operation, PROPOSER_SHORT_ACCEPT);
@@ -142,11 +141,11 @@ static void s_ask_home (coordinator_t *self, operation_t *operation, const objec
     paxos->rival = paxos->ballot;
     paxos->rival_us = 0;
     operation_wake (operation, paxos->resume_us);
-    effects_send_here (effects, ROLE_REPLICA, &message);
+    effects_send_here (EFFECTS (self), ROLE_REPLICA, &message);
 }
 
 static short_path_outcome_t s_on_promise (coordinator_t *self, operation_t *operation,
-                                          bytes_t state, effects_t *effects)
+                                          bytes_t state)
 {
     object_t seen;
     bytes_t data;
@@ -159,25 +158,24 @@ static short_path_outcome_t s_on_promise (coordinator_t *self, operation_t *oper
     else if (operation->catch_up != NULL) /* The peer may lack a plain write, and the home too. */
         outcome = SHORT_PATH_LEFT;
     else if (seen.proposal.size == 0 && condition_judge (self, operation, &base) == PAXOS_APPLY)
-        s_ask_home (self, operation, &seen, &base, data, effects);
+        s_ask_home (self, operation, &seen, &base, data);
     else
         outcome = s_leave (self, operation);
     object_data_release (&seen);
     return outcome;
 }
 
-static short_path_outcome_t s_advance_promise (coordinator_t *self, operation_t *operation,
-                                               effects_t *effects)
+static short_path_outcome_t s_advance_promise (coordinator_t *self, operation_t *operation)
 {
     size_t place = 0;
     while (operation->paxos->spared >> operation->quorum.items[place].slot & 1)
         place++;
     attempt_state_t *peer = &operation->quorum.items[place];
     if (QUORUM_RESULT (peer->result) & QUORUM_READ)
-        return s_on_promise (self, operation, operation->states[place], effects);
+        return s_on_promise (self, operation, operation->states[place]);
     bool fails = peer->result != RESULT_PENDING || peer->ring_differs;
     if (!fails && !peer->asked)
-        votes_ask (self, operation, peer, self->stepped_us, effects);
+        votes_ask (self, operation, peer);
     return fails ? s_leave (self, operation)
                  : s_await (self, operation, peer->node, operation->paxos->resume_us);
 }
@@ -187,7 +185,7 @@ static short_path_outcome_t s_advance_promise (coordinator_t *self, operation_t 
 bool short_path_may_accept (const coordinator_t *self, const operation_t *operation)
 {
     return operation->paxos->phase == PROPOSER_SHORT_ACCEPT &&
-           self->stepped_us < operation->paxos->resume_us;
+           self->now_us < operation->paxos->resume_us;
 }
 
 void short_path_take (coordinator_t *self, operation_t *operation, mint_reply_t *reply)
@@ -200,7 +198,7 @@ void short_path_take (coordinator_t *self, operation_t *operation, mint_reply_t 
         return;
     }
     peer_health_answer (&self->peer_health, ring_self (self->ring), PEER_HEALTH_FLUSH,
-                        self->stepped_us - paxos->vote_began_us);
+                        self->now_us - paxos->vote_began_us);
     if (fence_has_changed (self, operation))
         return;
     home_keep_context (operation, reply);
@@ -209,7 +207,7 @@ void short_path_take (coordinator_t *self, operation_t *operation, mint_reply_t 
     votes_begin (self, operation, &commit);
     paxos->minted = true;
     phases_enter (operation, PROPOSER_SHORT_DECIDE);
-    paxos->vote_began_us = self->stepped_us;
+    paxos->vote_began_us = self->now_us;
     s_home (self, operation)->result = RESULT_ABSENT; /* It has accepted, and shows no state. */
 }
 
@@ -238,11 +236,10 @@ static short_path_outcome_t s_advance_decision (coordinator_t *self, operation_t
     return SHORT_PATH_VOTES;
 }
 
-short_path_outcome_t short_path_advance (coordinator_t *self, operation_t *operation,
-                                         effects_t *effects)
+short_path_outcome_t short_path_advance (coordinator_t *self, operation_t *operation)
 {
     if (operation->paxos->phase == PROPOSER_SHORT_PREPARE)
-        return s_advance_promise (self, operation, effects);
+        return s_advance_promise (self, operation);
     if (operation->paxos->phase == PROPOSER_SHORT_DECIDE)
         return s_advance_decision (self, operation);
     assert (operation->paxos->phase == PROPOSER_SHORT_ACCEPT);
@@ -253,8 +250,7 @@ short_path_outcome_t short_path_advance (coordinator_t *self, operation_t *opera
 
 /* ---- PROPOSER_COMMIT ---- */
 
-void short_path_commit (coordinator_t *self, operation_t *operation, unsigned stored,
-                        effects_t *effects)
+void short_path_commit (coordinator_t *self, operation_t *operation, unsigned stored)
 {
     assert (operation->paxos->phase == PROPOSER_COMMIT);
     unsigned count = 0;
@@ -262,19 +258,18 @@ void short_path_commit (coordinator_t *self, operation_t *operation, unsigned st
         attempt_state_t *peer = &operation->quorum.items[i];
         if (stored >> peer->slot & 1) {
             peer->result = RESULT_STORED;
-            peer->took_us = self->stepped_us - operation->paxos->vote_began_us;
+            peer->took_us = self->now_us - operation->paxos->vote_began_us;
             count++;
         }
     }
     if (count < operation->need)
         return;
     attempt_state_t *home = s_home (self, operation);
-    message_t *message =
-        fanout_message (self, operation, home->slot, home->node, false, self->stepped_us);
+    message_t *message = fanout_message (self, operation, home->slot, home->node, false);
     message->replicate.step = SHORT_COMMIT;
-    attempts_send (self, home->node, &message, effects);
+    attempts_send (self, home->node, &message);
     home->asked = true;
-    home->asked_us = self->stepped_us;
+    home->asked_us = self->now_us;
     home->due_us = operation->deadline_us;
     operation->paxos->at_peers = true;
 }

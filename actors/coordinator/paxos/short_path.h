@@ -29,8 +29,7 @@ typedef enum {
 void short_path_try (coordinator_t *self, operation_t *operation);
 
 /*  Call it after each event in one of the three phases. */
-short_path_outcome_t short_path_advance (coordinator_t *self, operation_t *operation,
-                                         effects_t *effects);
+short_path_outcome_t short_path_advance (coordinator_t *self, operation_t *operation);
 
 /*  Takes the home's answer in PROPOSER_SHORT_ACCEPT. */
 void short_path_take (coordinator_t *self, operation_t *operation, mint_reply_t *reply);
@@ -43,7 +42,6 @@ bool short_path_may_accept (const coordinator_t *self, const operation_t *operat
 unsigned short_path_stored (const operation_t *operation);
 /*  Counts the slots of short_path_stored in the new PROPOSER_COMMIT. With both peers, it sends the
  *  home's commit, and sets `at_peers`: the operation is over with its reply. */
-void short_path_commit (coordinator_t *self, operation_t *operation, unsigned stored,
-                        effects_t *effects);
+void short_path_commit (coordinator_t *self, operation_t *operation, unsigned stored);
 
 #endif

@@ -26,7 +26,7 @@ static bool s_hears_a_peer (const coordinator_t *self)
     for (size_t i = 0; i < self->peer_health.count; i++) {
         const peer_entry_t *peer = &self->peer_health.items[i];
         if (peer->node != ring_self (self->ring) &&
-            self->stepped_us < peer->pings.heard_us + SILENCE_US)
+            self->now_us < peer->pings.heard_us + SILENCE_US)
             return true;
     }
     return false;
@@ -37,7 +37,7 @@ static bool s_is_doubtful (const coordinator_t *self, uint64_t node)
 {
     const peer_entry_t *peer = peer_health_find (&self->peer_health, node);
     return peer != NULL && peer->pings.asked_us != 0 &&
-           self->stepped_us >= peer->pings.asked_us + CHECK_US;
+           self->now_us >= peer->pings.asked_us + CHECK_US;
 }
 
 /*  Returns the other node that owns the slot, or 0. */
@@ -83,8 +83,7 @@ static bool s_is_heard_within (const coordinator_t *self, uint64_t node, uint64_
 {
     const peer_entry_t *peer = peer_health_find (&self->peer_health, node);
     return ring_reachable (self->ring, node) && peer != NULL &&
-           self->stepped_us <
-               peer->pings.heard_us + silence_us + ring_distance_us (self->ring, node);
+           self->now_us < peer->pings.heard_us + silence_us + ring_distance_us (self->ring, node);
 }
 
 static bool s_is_heard (const coordinator_t *self, uint64_t node)
@@ -117,11 +116,11 @@ bool stalls_has_majority (const coordinator_t *self, const operation_t *operatio
 bool stalls_is_only_late (const coordinator_t *self, const operation_t *operation)
 {
     bool expired =
-        operation_is_expired (operation, self->stepped_us) && !operation_is_minted (operation);
+        operation_is_expired (operation, self->now_us) && !operation_is_minted (operation);
     if (self->ring == NULL || operation->key.size == 0 || operation->answered ||
-        (self->stepped_us < operation->deadline_us && !expired))
+        (self->now_us < operation->deadline_us && !expired))
         return false;
-    bool queued = overload_lasts (&self->overload, self->stepped_us) ||
+    bool queued = overload_lasts (&self->overload, self->now_us) ||
                   (operation_writes (operation) && operation->work_bytes >= OVERLOAD_LARGE_BYTES);
     unsigned heard = s_slots (self, operation, queued ? s_is_heard_behind_queues : s_is_heard);
     /* Silence proves nothing after a pause of this thread, or if the owner here shares it. */
@@ -136,18 +135,18 @@ bool stalls_is_only_late (const coordinator_t *self, const operation_t *operatio
 
 /* ---- a late request ---- */
 
-static void s_ping (coordinator_t *self, uint64_t node, effects_t *effects)
+static void s_ping (coordinator_t *self, uint64_t node)
 {
     const peer_entry_t *peer = peer_health_find (&self->peer_health, node);
-    if (peer == NULL || self->stepped_us >= peer->pings.heard_us + CHECK_US / 2)
-        pings_send (self, node, CHECK_US / 2, effects);
+    if (peer == NULL || self->now_us >= peer->pings.heard_us + CHECK_US / 2)
+        pings_send (self, node, CHECK_US / 2);
 }
 
-static stall_t s_find_stall (coordinator_t *self, operation_t *operation, effects_t *effects)
+static stall_t s_find_stall (coordinator_t *self, operation_t *operation)
 {
     if (operation->client.size == 0 || operation->answered)
         return STALL_NONE;
-    operation_wake (operation, self->stepped_us + CHECK_US);
+    operation_wake (operation, self->now_us + CHECK_US);
     uint8_t n = ring_identity (self->ring)->n;
     bool doubt = true; /* of all other owners */
     for (uint8_t slot = 0; slot < n && doubt; slot++) {
@@ -155,7 +154,7 @@ static stall_t s_find_stall (coordinator_t *self, operation_t *operation, effect
         doubt = node == 0 || !ring_reachable (self->ring, node) || s_is_doubtful (self, node);
     }
     if (!doubt && !s_is_doubtful (self, ring_self (self->ring)) &&
-        self->stepped_us < operation->began_us + CHECK_US)
+        self->now_us < operation->began_us + CHECK_US)
         return STALL_NONE;
     /* After a pause of this thread, the answers may be waiting in its own queues. */
     stall_t stall = self->lag_us < CHECK_US ? s_judge (self, operation) : STALL_NONE;
@@ -163,18 +162,18 @@ static stall_t s_find_stall (coordinator_t *self, operation_t *operation, effect
     for (uint8_t slot = 0; slot < n; slot++) {
         uint64_t node = s_other_owner (self, operation->partition, slot);
         if (node != 0 && ring_reachable (self->ring, node)) {
-            s_ping (self, node, effects);
+            s_ping (self, node);
             pinged++;
         }
     }
     if (pinged > 0)
-        s_ping (self, ring_self (self->ring), effects);
+        s_ping (self, ring_self (self->ring));
     return stall;
 }
 
-void stalls_check (coordinator_t *self, operation_t *operation, effects_t *effects)
+void stalls_check (coordinator_t *self, operation_t *operation)
 {
-    stall_t stall = s_find_stall (self, operation, effects);
+    stall_t stall = s_find_stall (self, operation);
     bool has_proposal = phases_is_accepting (operation) || operation_is_minted (operation);
     /* A proposal and a commit need no replica here. */
     if (stall == STALL_NONE || (stall == STALL_STORE && has_proposal))
@@ -183,11 +182,11 @@ void stalls_check (coordinator_t *self, operation_t *operation, effects_t *effec
     const char *why = stall == STALL_STORE ? "this node's store does not answer"
                                            : "this node hears no other node";
     if (operation->paxos->proposed || operation_is_minted (operation))
-        reply_failure (self, operation, effects, STATUS_UNKNOWN,
+        reply_failure (self, operation, STATUS_UNKNOWN,
                        "%s; the write may still take effect; send it again with the same put_id "
                        "and tag, and with `again`",
                        why);
     else
-        reply_failure_for (self, operation, effects, REASON_ASK_ANOTHER,
+        reply_failure_for (self, operation, REASON_ASK_ANOTHER,
                            "%s; nothing was written; ask another one", why);
 }

@@ -17,7 +17,7 @@
 
 /*  Call when a decided request begins, and at each of its ticks. It answers the client if another
  *  node has to serve the request. It pings the owners of a late one, and sets the next tick. */
-void stalls_check (coordinator_t *self, operation_t *operation, effects_t *effects);
+void stalls_check (coordinator_t *self, operation_t *operation);
 
 /*  Returns true unless too many owners of the operation's key are down or stalled. */
 bool stalls_has_majority (const coordinator_t *self, const operation_t *operation);

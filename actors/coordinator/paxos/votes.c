@@ -78,7 +78,7 @@ void votes_begin_write_back (coordinator_t *self, operation_t *operation, bytes_
 
 void votes_note_end (coordinator_t *self, const operation_t *operation)
 {
-    uint64_t took_us = self->stepped_us - operation->paxos->vote_began_us;
+    uint64_t took_us = self->now_us - operation->paxos->vote_began_us;
     if (operation->paxos->phase == PROPOSER_WRITE_BACK) /* It may have waited for no flush. */
         return;
     hedge_note (&self->vote_hedge, took_us);
@@ -211,23 +211,23 @@ void votes_spare (coordinator_t *self, operation_t *operation)
     if (ring_has_regions (self->ring))
         return;
     vote_rule_t rule = s_rule (self, operation);
-    peer_health_order (&self->peer_health, ring_self (self->ring), 0, quorum, self->stepped_us);
+    peer_health_order (&self->peer_health, ring_self (self->ring), 0, quorum, self->now_us);
     for (size_t i = 0; i < quorum->count; i++)
         if (quorum->items[i].node == self->late_voter)
             s_try_sparing (&rule, operation, &quorum->items[i]);
     for (size_t i = quorum->count; i-- > 0;)
         s_try_sparing (&rule, operation, &quorum->items[i]);
     operation->paxos->hedge_us =
-        self->stepped_us + operation->paxos->sent.size / BYTES_A_US +
+        self->now_us + operation->paxos->sent.size / BYTES_A_US +
         hedge_begin_within (&self->vote_hedge, operation->deadline_us - operation->began_us);
 }
 
 /*  Lets the vote ask the spared owners too, once an asked owner is late or has refused. */
-static void s_hedge (coordinator_t *self, const vote_rule_t *rule, operation_t *operation,
-                     uint64_t now_us)
+static void s_hedge (coordinator_t *self, const vote_rule_t *rule, operation_t *operation)
 {
     proposer_state_t *paxos = operation->paxos;
-    if (now_us < paxos->hedge_us && s_is_quorum (rule, operation, QUORUM_READ | QUORUM_PENDING)) {
+    if (self->now_us < paxos->hedge_us &&
+        s_is_quorum (rule, operation, QUORUM_READ | QUORUM_PENDING)) {
         operation_wake (operation, paxos->hedge_us);
         return;
     }
@@ -252,14 +252,13 @@ static void s_resolve (coordinator_t *self, operation_t *operation)
     }
 }
 
-void votes_ask (coordinator_t *self, operation_t *operation, attempt_state_t *owner,
-                uint64_t now_us, effects_t *effects)
+void votes_ask (coordinator_t *self, operation_t *operation, attempt_state_t *owner)
 {
     const proposer_state_t *paxos = operation->paxos;
     assert (phases_is_voting (operation));
     assert (!owner->hint && owner->result == RESULT_PENDING && !(paxos->spared >> owner->slot & 1));
     message_t *message =
-        attempts_replicate (self, operation, owner->node, owner->slot, paxos->sent, now_us);
+        attempts_replicate (self, operation, owner->node, owner->slot, paxos->sent);
     message->replicate.vote = paxos->phase != PROPOSER_WRITE_BACK;
     attempts_set_deadline (self, operation, owner->node, &message->replicate.until_ms,
                            &message->replicate.until_nonce);
@@ -274,27 +273,25 @@ void votes_ask (coordinator_t *self, operation_t *operation, attempt_state_t *ow
         message->replicate.digest = digests_ask (operation, owner);
     else if (paxos->patch.size > 0)
         attempts_use_patch (self, owner, paxos->patch, &message->replicate);
-    attempts_ask (self, operation, owner, &message, now_us, effects);
+    attempts_ask (self, operation, owner, &message);
     if (paxos->sent.size > 0 && self->settings.durability != DURABILITY_BATCH)
         owner->due_us += FLUSH_US;
     if (owner->partial)
         owner->due_us += paxos->sent.size / BYTES_A_US;
 }
 
-votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                               effects_t *effects)
+votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation)
 {
     assert (phases_is_voting (operation) && operation->paxos->phase != PROPOSER_SHORT_PREPARE);
     vote_rule_t rule = s_rule (self, operation);
     s_resolve (self, operation);
     if (s_is_complete (self, &rule, operation)) {
         bool reads = phases_is_reading (operation);
-        bool waits =
-            reads && catch_up_search (self, operation, s_slots (operation, QUORUM_READ), effects);
+        bool waits = reads && catch_up_search (self, operation, s_slots (operation, QUORUM_READ));
         return waits ? VOTES_AWAITED : VOTES_ENOUGH;
     }
     if (operation->paxos->spared != 0) {
-        s_hedge (self, &rule, operation, now_us);
+        s_hedge (self, &rule, operation);
         s_resolve (self, operation);
     }
     if (!s_is_quorum (&rule, operation, QUORUM_READ | QUORUM_PENDING))
@@ -303,16 +300,15 @@ votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint
         attempt_state_t *owner = &operation->quorum.items[i];
         if (owner->result == RESULT_PENDING && owner->due_us == UINT64_MAX &&
             !(operation->paxos->spared >> owner->slot & 1))
-            votes_ask (self, operation, owner, now_us, effects);
+            votes_ask (self, operation, owner);
     }
     return VOTES_AWAITED;
 }
 
-void votes_take (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
-                 effects_t *effects)
+void votes_take (coordinator_t *self, operation_t *operation, message_t *message)
 {
     replicate_reply_t *reply = &message->replicate_reply;
-    attempt_state_t *owner = attempts_find (self, operation, message, reply->slot, now_us);
+    attempt_state_t *owner = attempts_find (self, operation, message, reply->slot);
     if (owner == NULL || (reply->digest != 0 && !owner->partial))
         return;
     bool stored = reply->result == RESULT_STORED;
@@ -323,7 +319,7 @@ void votes_take (coordinator_t *self, operation_t *operation, message_t *message
         return;
     }
     if (!stored && reply->status == STATUS_UNAVAILABLE) { /* The owner is asked again. */
-        fence_take_refusal (self, operation, owner, reply->status, &reply->rows, now_us, effects);
+        fence_take_refusal (self, operation, owner, reply->status, &reply->rows);
         return;
     }
     if (stored && !fence_counts (operation, owner, reply->version))
@@ -364,15 +360,13 @@ status_t votes_refusal (const operation_t *operation)
     return STATUS_UNAVAILABLE;
 }
 
-void votes_tell (const coordinator_t *self, const operation_t *operation, bytes_t state,
-                 uint64_t now_us, effects_t *effects)
+void votes_tell (coordinator_t *self, const operation_t *operation, bytes_t state)
 {
     for (size_t i = 0; i < operation->quorum.count; i++) {
         const attempt_state_t *owner = &operation->quorum.items[i];
         if (owner->result == RESULT_DOWN)
             continue;
-        message_t *message =
-            attempts_replicate (self, operation, owner->node, owner->slot, state, now_us);
-        attempts_send (self, owner->node, &message, effects);
+        message_t *message = attempts_replicate (self, operation, owner->node, owner->slot, state);
+        attempts_send (self, owner->node, &message);
     }
 }

@@ -45,16 +45,13 @@ bytes_t votes_make_patch (const operation_t *operation, bytes_t state);
 void votes_spare (coordinator_t *self, operation_t *operation);
 
 /*  Sends the vote's state to one owner. */
-void votes_ask (coordinator_t *self, operation_t *operation, attempt_state_t *owner,
-                uint64_t now_us, effects_t *effects);
+void votes_ask (coordinator_t *self, operation_t *operation, attempt_state_t *owner);
 
 /*  Counts the answers. While more are awaited, it asks each owner that is due. */
-votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                               effects_t *effects);
+votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation);
 
 /*  Keeps the state of a replicate_reply in `operation->states`. */
-void votes_take (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
-                 effects_t *effects);
+void votes_take (coordinator_t *self, operation_t *operation, message_t *message);
 
 /*  Takes the end of a vote that has enough answers, and learns from its time. */
 void votes_note_end (coordinator_t *self, const operation_t *operation);
@@ -68,8 +65,7 @@ void votes_need_commit (const coordinator_t *self, operation_t *operation);
 status_t votes_refusal (const operation_t *operation);
 
 /*  Sends a state to the owners of the last vote, and awaits no answer. */
-void votes_tell (const coordinator_t *self, const operation_t *operation, bytes_t state,
-                 uint64_t now_us, effects_t *effects);
+void votes_tell (coordinator_t *self, const operation_t *operation, bytes_t state);
 
 /*  Forgets the last vote. Its late answers then match no request. */
 void votes_end (coordinator_t *self, operation_t *operation);

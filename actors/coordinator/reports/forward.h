@@ -17,10 +17,8 @@ bool forward_is_needed (const coordinator_t *self, const operation_t *operation,
                         const request_t *request);
 
 /*  These ask the member, and give its answer to the client. */
-step_t forward_begin (coordinator_t *self, operation_t *operation, bytes_t name,
-                      effects_t *effects);
-step_t forward_take (coordinator_t *self, operation_t *operation, const forwarded_t *answer,
-                     effects_t *effects);
-step_t forward_tick (coordinator_t *self, operation_t *operation, effects_t *effects);
+step_t forward_begin (coordinator_t *self, operation_t *operation, bytes_t name);
+step_t forward_take (coordinator_t *self, operation_t *operation, const forwarded_t *answer);
+step_t forward_tick (coordinator_t *self, operation_t *operation);
 
 #endif

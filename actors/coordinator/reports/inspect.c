@@ -89,7 +89,7 @@ static int s_by_slot (const void *a, const void *b)
     return bytes_compare (other->role, one->role); /* "owner", then "fallback" */
 }
 
-static step_t s_answer (coordinator_t *self, operation_t *operation, effects_t *effects)
+static step_t s_answer (coordinator_t *self, operation_t *operation)
 {
     inspect_reply_t inspected = {0};
     const quorum_t *quorum = &operation->quorum;
@@ -115,24 +115,23 @@ static step_t s_answer (coordinator_t *self, operation_t *operation, effects_t *
     qsort (replicas.items, replicas.count, sizeof *replicas.items, s_by_slot);
     GIVE (inspect_reply, &inspected, partition, operation->partition);
     GIVE (inspect_reply, &inspected, replicas, replicas);
-    REPLY (self, operation, inspect_reply, &inspected, STATUS_OK, effects);
+    REPLY (self, operation, inspect_reply, &inspected, STATUS_OK);
     codec_clear (&inspect_reply_schema, &inspected);
     return STEP_DONE;
 }
 
 /*  Asks each owner that was not asked yet, is to be asked anew, or has timed out. */
-static void s_ask_owners (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                          effects_t *effects)
+static void s_ask_owners (coordinator_t *self, operation_t *operation)
 {
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *attempt = &operation->quorum.items[i];
         if (attempt->result == RESULT_PENDING && (!attempt->asked || attempt->due_us == UINT64_MAX))
-            get_ask (self, operation, attempt, now_us, effects);
+            get_ask (self, operation, attempt);
     }
 }
 
 /*  Asks each reachable member for its hints of the slots that are not its own. */
-static void s_ask_holders (coordinator_t *self, operation_t *operation, effects_t *effects)
+static void s_ask_holders (coordinator_t *self, operation_t *operation)
 {
     const quorum_t *quorum = &operation->quorum;
     size_t members;
@@ -151,7 +150,7 @@ static void s_ask_holders (coordinator_t *self, operation_t *operation, effects_
             message->read.slot = slot;
             message->read.hint = true;
             message->read.key = bytes_copy (operation->key.data, operation->key.size);
-            attempts_send (self, node, &message, effects);
+            attempts_send (self, node, &message);
         }
 }
 
@@ -193,53 +192,48 @@ static bool s_complete (const operation_t *operation)
 
 /*  Reports the silent members to gossip. In a large cluster it probes only its neighbours, so it
  *  may not learn otherwise that the link to a member is dead in one direction. */
-static void s_suspect_holders (const coordinator_t *self, const operation_t *operation,
-                               effects_t *effects)
+static void s_suspect_holders (coordinator_t *self, const operation_t *operation)
 {
     uint64_t last = 0;
     for (size_t i = 0; i < operation->get.holders_count; i++) {
         const holder_t *holder = &operation->get.holders[i];
         if (holder->pending && holder->node != last) {
-            attempts_suspect (self, holder->node, effects);
+            attempts_suspect (self, holder->node);
             last = holder->node;
         }
     }
 }
 
-step_t inspect_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                      effects_t *effects)
+step_t inspect_begin (coordinator_t *self, operation_t *operation)
 {
     quorum_init (&operation->quorum, self->ring, operation->partition, operation->id);
     fence_open (self, operation);
-    s_ask_owners (self, operation, now_us, effects);
-    s_ask_holders (self, operation, effects);
+    s_ask_owners (self, operation);
+    s_ask_holders (self, operation);
     operation_wake (operation, s_reply_us (operation));
-    return s_complete (operation) ? s_answer (self, operation, effects) : STEP_CONTINUE;
+    return s_complete (operation) ? s_answer (self, operation) : STEP_CONTINUE;
 }
 
-step_t inspect_reply (coordinator_t *self, operation_t *operation, message_t *message,
-                      uint64_t now_us, effects_t *effects)
+step_t inspect_reply (coordinator_t *self, operation_t *operation, message_t *message)
 {
-    bool taken =
-        s_take (self, operation, message) || get_take (self, operation, message, now_us, effects);
-    s_ask_owners (self, operation, now_us, effects);
-    if (reply_fail_if_starved (self, operation, effects).done)
+    bool taken = s_take (self, operation, message) || get_take (self, operation, message);
+    s_ask_owners (self, operation);
+    if (reply_fail_if_starved (self, operation).done)
         return STEP_DONE;
-    return taken && s_complete (operation) ? s_answer (self, operation, effects) : STEP_CONTINUE;
+    return taken && s_complete (operation) ? s_answer (self, operation) : STEP_CONTINUE;
 }
 
-step_t inspect_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                     effects_t *effects)
+step_t inspect_tick (coordinator_t *self, operation_t *operation)
 {
-    attempts_note_overdue (self, operation, now_us, effects);
+    attempts_note_overdue (self, operation);
     for (size_t i = 0; i < operation->get.holders_count; i++)
         operation->get.holders[i].pending &=
             ring_reachable (self->ring, operation->get.holders[i].node);
-    s_ask_owners (self, operation, now_us, effects);
+    s_ask_owners (self, operation);
     operation_wake (operation, s_reply_us (operation));
-    if (now_us < s_reply_us (operation) && !s_complete (operation))
+    if (self->now_us < s_reply_us (operation) && !s_complete (operation))
         return STEP_CONTINUE;
-    if (now_us - operation->began_us >= SILENT_US)
-        s_suspect_holders (self, operation, effects);
-    return s_answer (self, operation, effects);
+    if (self->now_us - operation->began_us >= SILENT_US)
+        s_suspect_holders (self, operation);
+    return s_answer (self, operation);
 }

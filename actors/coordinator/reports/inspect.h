@@ -6,11 +6,8 @@
 
 #include "actors/coordinator/coordinator_state.h"
 
-step_t inspect_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                      effects_t *effects);
-step_t inspect_reply (coordinator_t *self, operation_t *operation, message_t *message,
-                      uint64_t now_us, effects_t *effects);
-step_t inspect_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                     effects_t *effects);
+step_t inspect_begin (coordinator_t *self, operation_t *operation);
+step_t inspect_reply (coordinator_t *self, operation_t *operation, message_t *message);
+step_t inspect_tick (coordinator_t *self, operation_t *operation);
 
 #endif

@@ -26,9 +26,9 @@ static unsigned s_lacking (const coordinator_t *self, const operation_t *operati
 
 static void s_note_unsent (coordinator_t *self, uint64_t since_us)
 {
-    if (self->allowance.unsent++ == 0 || self->stepped_us >= self->unsent_us + UNSENT_US)
+    if (self->allowance.unsent++ == 0 || self->now_us >= self->unsent_us + UNSENT_US)
         self->unsent_first_us = since_us;
-    self->unsent_us = self->stepped_us;
+    self->unsent_us = self->now_us;
 }
 
 void lag_close (coordinator_t *self, const operation_t *operation)
@@ -67,13 +67,13 @@ void lag_follow_hints (coordinator_t *self)
         return;
     self->sole = self->store_stats.hints_sole;
     if (ring_has_regions (self->ring))
-        s_note_unsent (self, self->stepped_us);
+        s_note_unsent (self, self->now_us);
 }
 
 void lag_follow_cleanup (coordinator_t *self, const repair_progress_t *progress)
 {
     if (progress->unsent != self->progress.unsent)
-        s_note_unsent (self, self->stepped_us);
+        s_note_unsent (self, self->now_us);
 }
 
 static void s_raise (region_status_t *status, uint64_t lag_ms)
@@ -86,7 +86,7 @@ static void s_since (region_status_t *status, uint64_t since_us, uint64_t now_us
     s_raise (status, since_us < now_us ? (now_us - since_us) / 1000 + 1 : 1);
 }
 
-static void s_measure (const coordinator_t *self, uint32_t region, unsigned blocks, uint64_t now_us,
+static void s_measure (const coordinator_t *self, uint32_t region, unsigned blocks,
                        region_status_t *status)
 {
     s_raise (status, s_hinted_ms (self, blocks));
@@ -97,25 +97,25 @@ static void s_measure (const coordinator_t *self, uint32_t region, unsigned bloc
     /* Anti-entropy has not seen the current ring, so its list of doubts may be incomplete. */
     if (self->progress.version != ring_version (self->ring))
         s_raise (status, 1);
-    if (self->store_stats_us != now_us) /* the replica has not answered */
+    if (self->store_stats_us != self->now_us) /* the replica has not answered */
         s_since (status, self->store_stats_us > 0 ? self->store_stats_us : self->started_us,
-                 now_us);
-    if (now_us < self->joined_us + START_US)
-        s_since (status, self->joined_us, now_us);
-    if (self->allowance.unsent > 0 && now_us < self->unsent_us + UNSENT_US)
-        s_since (status, self->unsent_first_us, now_us);
+                 self->now_us);
+    if (self->now_us < self->joined_us + START_US)
+        s_since (status, self->joined_us, self->now_us);
+    if (self->allowance.unsent > 0 && self->now_us < self->unsent_us + UNSENT_US)
+        s_since (status, self->unsent_first_us, self->now_us);
     if (self->progress.orphans_us != 0)
-        s_since (status, self->progress.orphans_us, now_us);
+        s_since (status, self->progress.orphans_us, self->now_us);
     for (size_t i = 0; i < self->progress.doubts.count; i++)
         if (self->progress.doubts.items[i].region == region)
-            s_since (status, self->progress.doubts.items[i].since_us, now_us);
+            s_since (status, self->progress.doubts.items[i].since_us, self->now_us);
     for (size_t i = 0; i < self->capacity; i++) {
         const operation_t *operation = self->table[i];
         unsigned slots = operation != NULL ? s_lacking (self, operation) : 0;
         for (uint8_t slot = 0; slots != 0 && slot < ring_identity (self->ring)->n; slot++)
             if ((slots >> slot & 1) &&
                 ring_slot (self->ring, operation->partition, slot)->region == region)
-                s_since (status, operation->began_us, now_us);
+                s_since (status, operation->began_us, self->now_us);
     }
 }
 
@@ -143,8 +143,7 @@ static int s_by_name (const void *a, const void *b)
     return bytes_compare (((const region_status_t *) a)->name, ((const region_status_t *) b)->name);
 }
 
-region_status_list_t lag_regions (const coordinator_t *self, const service_survey_t *survey,
-                                  uint64_t now_us)
+region_status_list_t lag_regions (const coordinator_t *self, const service_survey_t *survey)
 {
     size_t count;
     const member_t *members = ring_members (self->ring, &count);
@@ -173,10 +172,10 @@ region_status_list_t lag_regions (const coordinator_t *self, const service_surve
         unsigned blocks = slots->blocks;
         if (blocks != 0 &&
             (region != ring_region (self->ring) || s_remote_blocks (self->ring) != 0))
-            s_measure (self, region, blocks, now_us, status);
+            s_measure (self, region, blocks, status);
     }
     for (size_t i = 0; i < list.count; i++)
-        s_note_silence (self->ring, now_us, &list.items[i]);
+        s_note_silence (self->ring, self->now_us, &list.items[i]);
     qsort (list.items, list.count, sizeof *list.items, s_by_name);
     return list;
 }

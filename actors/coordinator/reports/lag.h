@@ -27,7 +27,6 @@ void lag_follow_cleanup (coordinator_t *self, const repair_progress_t *progress)
 
 /*  Each region that has members or is to have replicas, by name. The list owns its items, and
  *  borrows the names from the ring. */
-region_status_list_t lag_regions (const coordinator_t *self, const service_survey_t *survey,
-                                  uint64_t now_us);
+region_status_list_t lag_regions (const coordinator_t *self, const service_survey_t *survey);
 
 #endif

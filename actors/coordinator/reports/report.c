@@ -39,14 +39,14 @@ static bytes_t s_cluster_id (const ring_t *ring)
     return bytes_copy (id, strlen (id));
 }
 
-void report_ping (coordinator_t *self, operation_t *operation, effects_t *effects)
+void report_ping (coordinator_t *self, operation_t *operation)
 {
     ping_reply_t pong = {0};
     GIVE (ping_reply, &pong, node, bytes_text (self->settings.name));
     GIVE (ping_reply, &pong, version, bytes_text (self->version));
     GIVE (ping_reply, &pong, protocol, PROTOCOL);
     GIVE (ping_reply, &pong, value_limit, self->settings.value_bytes);
-    GIVE (ping_reply, &pong, clock, self->stepped_us / 1000);
+    GIVE (ping_reply, &pong, clock, self->now_us / 1000);
     /* An export needs the node's time, and its token may not allow `stats`. */
     if (self->access.keyring.stage != KEYS_NONE)
         GIVE (ping_reply, &pong, time, self->wall_ms);
@@ -60,11 +60,11 @@ void report_ping (coordinator_t *self, operation_t *operation, effects_t *effect
         GIVE (ping_reply, &pong, prefixes, operation->user->prefixes);
     if (operation->user != NULL)
         GIVE (ping_reply, &pong, user, bytes_lend (operation->user->name));
-    REPLY (self, operation, ping_reply, &pong, STATUS_OK, effects);
+    REPLY (self, operation, ping_reply, &pong, STATUS_OK);
     bytes_clear (&pong.cluster_id);
 }
 
-void report_slow (coordinator_t *self, operation_t *operation, effects_t *effects)
+void report_slow (coordinator_t *self, operation_t *operation)
 {
     slow_reply_t reply = {0};
     GIVE (slow_reply, &reply, node, bytes_text (self->settings.name));
@@ -72,7 +72,7 @@ void report_slow (coordinator_t *self, operation_t *operation, effects_t *effect
     GIVE (slow_reply, &reply, count, self->slow_requests.count);
     GIVE (slow_reply, &reply, requests, slow_requests_list (&self->slow_requests));
     permission_conceal (operation, &reply.requests);
-    REPLY (self, operation, slow_reply, &reply, STATUS_OK, effects);
+    REPLY (self, operation, slow_reply, &reply, STATUS_OK);
     free (reply.requests.items);
 }
 
@@ -122,7 +122,7 @@ static bytes_t s_version (const coordinator_t *self, uint64_t node)
                                           : release_text (ring_release (self->ring, node));
 }
 
-void report_ring (coordinator_t *self, operation_t *operation, effects_t *effects)
+void report_ring (coordinator_t *self, operation_t *operation)
 {
     size_t count;
     const member_t *members = ring_members (self->ring, &count);
@@ -163,15 +163,14 @@ void report_ring (coordinator_t *self, operation_t *operation, effects_t *effect
     GIVE (ring_reply, &ring, nodes, peers);
     if (ring_has_regions (self->ring))
         GIVE (ring_reply, &ring, region, region_shown (ring_identity (self->ring)->region));
-    REPLY (self, operation, ring_reply, &ring, STATUS_OK, effects);
+    REPLY (self, operation, ring_reply, &ring, STATUS_OK);
     codec_clear (&ring_reply_schema, &ring);
     free (places);
 }
 
 /* ---- plan ---- */
 
-void report_plan (coordinator_t *self, operation_t *operation, const request_t *request,
-                  effects_t *effects)
+void report_plan (coordinator_t *self, operation_t *operation, const request_t *request)
 {
     plan_reply_t planned;
     char why[LIMIT_SENTENCE_BYTES];
@@ -183,10 +182,10 @@ void report_plan (coordinator_t *self, operation_t *operation, const request_t *
     status_t status =
         plan_make (self->ring, request, &self->settings, disk, &planned, why, sizeof why);
     if (status != STATUS_OK) {
-        reply_failure (self, operation, effects, status, "%s", why);
+        reply_failure (self, operation, status, "%s", why);
         return;
     }
-    REPLY (self, operation, plan_reply, &planned, STATUS_OK, effects);
+    REPLY (self, operation, plan_reply, &planned, STATUS_OK);
     codec_clear (&plan_reply_schema, &planned);
 }
 
@@ -194,24 +193,24 @@ void report_plan (coordinator_t *self, operation_t *operation, const request_t *
 
 /*  Whether each other member has sent a message to this process, or had the time to be found
  *  down. */
-static bool s_all_known (const coordinator_t *self, uint64_t now_us)
+static bool s_all_known (const coordinator_t *self)
 {
     size_t count;
     const member_t *members = ring_members (self->ring, &count);
     for (size_t i = 0; i < count; i++) {
-        if (members[i].state <= MEMBER_LEAVING && warmup_is_awaited (self, members[i].node, now_us))
+        if (members[i].state <= MEMBER_LEAVING && warmup_is_awaited (self, members[i].node))
             return false;
     }
     return true;
 }
 
-static bool s_survey_readiness (coordinator_t *self, uint64_t now_us)
+static bool s_survey_readiness (coordinator_t *self)
 {
     if (self->ring == NULL || self->stopping)
         return false;
     const member_t *own = ring_member (self->ring, ring_self (self->ring));
     return own != NULL && own->state == MEMBER_UP && ring_survey_slots (self)->ready &&
-           s_all_known (self, now_us);
+           s_all_known (self);
 }
 
 /*  Whether another member advertises the same peer endpoint. One of the two then gets no
@@ -231,7 +230,7 @@ static member_status_list_t s_member_statuses (coordinator_t *self, uint8_t refu
     size_t count = 0;
     const member_t *members = ring ? ring_members (ring, &count) : NULL;
     const member_load_t *loads = ring ? ring_survey_slots (self)->loads : NULL;
-    uint64_t median_ms = wall_clocks_median_ms (&self->clocks, self->wall_ms, self->stepped_us);
+    uint64_t median_ms = wall_clocks_median_ms (&self->clocks, self->wall_ms, self->now_us);
     member_status_list_t statuses = {.items = memory_new (count, sizeof (member_status_t))};
     size_t *order = ring ? crowding_interleave (ring) : NULL;
     for (size_t position = 0; position < count; position++) {
@@ -276,7 +275,7 @@ static member_status_list_t s_member_statuses (coordinator_t *self, uint8_t refu
         if (lacks & REFUSES_REPAIR)
             GIVE (member_status, member, counting, true);
         GIVE (member_status, member, contested, s_contested (members, count, &members[i]));
-        uint64_t its_ms = ring_wall_ms (ring, members[i].node, self->wall_ms, self->stepped_us);
+        uint64_t its_ms = ring_wall_ms (ring, members[i].node, self->wall_ms, self->now_us);
         if (member->reachable && its_ms > 0 && (its_ms | median_ms) <= INT64_MAX)
             GIVE (member_status, member, clock_offset, (int64_t) its_ms - (int64_t) median_ms);
     }
@@ -429,7 +428,7 @@ void report_take_overlap (coordinator_t *self, const event_t *event)
     bytes_t text = event->message->overlap_report.text;
     snprintf (self->second_cluster, sizeof self->second_cluster, "%.*s", (int) text.size,
               text.size > 0 ? (const char *) text.data : "");
-    self->second_cluster_until_us = event->now_us + OVERLAP_US;
+    self->second_cluster_until_us = self->now_us + OVERLAP_US;
 }
 
 /*  Fills in what the replica has said about its records and its disk. */
@@ -451,15 +450,14 @@ static void s_store (const store_stats_reply_t *stats, status_reply_t *status)
     }
 }
 
-static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                      effects_t *effects)
+static void s_status (coordinator_t *self, operation_t *operation)
 {
     status_reply_t status = {0};
     GIVE (status_reply, &status, node, bytes_text (self->settings.name));
     GIVE (status_reply, &status, cluster, bytes_text (self->settings.cluster));
     GIVE (status_reply, &status, version, self->ring ? ring_version (self->ring) : 0);
-    GIVE (status_reply, &status, uptime, (now_us - self->started_us) / 1000000);
-    GIVE (status_reply, &status, ready, s_survey_readiness (self, now_us));
+    GIVE (status_reply, &status, uptime, (self->now_us - self->started_us) / 1000000);
+    GIVE (status_reply, &status, ready, s_survey_readiness (self));
     GIVE (status_reply, &status, members,
           s_member_statuses (self, ring_refused (&self->store_stats)));
     GIVE (status_reply, &status, hints, self->store_stats.hints);
@@ -472,28 +470,27 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
     GIVE (status_reply, &status, cpu_ms, self->host.cpu_us / 1000);
     GIVE (status_reply, &status, cpu_percent, self->host.cpu_percent);
     GIVE (status_reply, &status, followers,
-          follower_list_report (&self->followers, self->time_ms, now_us));
-    follower_list_report_gateways (&self->followers, now_us, &status);
+          follower_list_report (&self->followers, self->time_ms, self->now_us));
+    follower_list_report_gateways (&self->followers, self->now_us, &status);
     if (operation->asker != 0) /* Another member has forwarded the request otherwise. */
         GIVE (status_reply, &status, user, operation->asker);
     s_purges (self, &status);
     if (self->ring == NULL && self->obstacle[0] != '\0')
         GIVE (status_reply, &status, obstacle, bytes_text (self->obstacle));
     GIVE (status_reply, &status, second_cluster,
-          bytes_text (now_us < self->second_cluster_until_us ? self->second_cluster : ""));
+          bytes_text (self->now_us < self->second_cluster_until_us ? self->second_cluster : ""));
     permission_report (self, &status);
-    stale_tokens_report (self, now_us, &status);
+    stale_tokens_report (self, &status);
     stale_tokens_conceal (operation, &status);
     if (self->settings.monitor[0])
         GIVE (status_reply, &status, monitor, bytes_text (self->settings.monitor));
     if (self->ring != NULL && ring_has_regions (self->ring))
-        GIVE (status_reply, &status, regions,
-              lag_regions (self, ring_survey_service (self), now_us));
+        GIVE (status_reply, &status, regions, lag_regions (self, ring_survey_service (self)));
     if (self->ring != NULL)
         margins_report (self->ring, ring_survey_service (self), &status);
     s_shared_settings (self, &status);
     s_serve (self, &status, memory_new (PAUSABLE, sizeof (label_t)));
-    REPLY (self, operation, status_reply, &status, STATUS_OK, effects);
+    REPLY (self, operation, status_reply, &status, STATUS_OK);
     codec_clear (&status_reply_schema, &status);
 }
 
@@ -538,7 +535,7 @@ static void s_gather (coordinator_t *self, stats_t *stats)
     stats->anti_entropy_exchanges = self->progress.exchanges;
     stats->transfers = s_transfers (self, NULL);
     stats->in_flight = self->unanswered;
-    stats->in_flight_limit = admission_limit (&self->admission, self->stepped_us);
+    stats->in_flight_limit = admission_limit (&self->admission, self->now_us);
     stats->allowance = self->allowance.slices;
     stats->rss = self->host.rss;
     stats->disk = self->host.disk;
@@ -554,8 +551,7 @@ static bytes_t s_event (const stats_t *stats)
     return buffer_take (&buffer);
 }
 
-static void s_stats (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                     effects_t *effects)
+static void s_stats (coordinator_t *self, operation_t *operation)
 {
     stats_t stats;
     s_gather (self, &stats);
@@ -569,23 +565,23 @@ static void s_stats (coordinator_t *self, operation_t *operation, uint64_t now_u
 #undef STATS_R
     GIVE (stats_reply, &stats_reply, stats, s_event (&stats));
     GIVE (stats_reply, &stats_reply, interval, self->settings.monitor_ms);
-    GIVE (stats_reply, &stats_reply, ready, s_survey_readiness (self, now_us));
+    GIVE (stats_reply, &stats_reply, ready, s_survey_readiness (self));
     GIVE (stats_reply, &stats_reply, spreads,
           statistics_durations (&self->statistics, STATISTICS_REPLY_HISTOGRAMS));
     if (operation->user == NULL)
         GIVE (stats_reply, &stats_reply, top_keys, top_keys_list (&self->top_keys));
-    REPLY (self, operation, stats_reply, &stats_reply, STATUS_OK, effects);
+    REPLY (self, operation, stats_reply, &stats_reply, STATUS_OK);
     codec_clear (&stats_reply_schema, &stats_reply);
 }
 
-step_t report_begin (operation_t *operation, effects_t *effects)
+step_t report_begin (coordinator_t *self, operation_t *operation)
 {
     message_t *message = message_new (MESSAGE_store_stats);
     /* Only a request gets a short timer. The `stats` event has none, so an idle node can sleep. */
     bool asked = operation->client.size > 0 || operation->forward.from != 0;
     message->store_stats.request = operation->id;
     message->store_stats.turn = !asked;
-    effects_send_here (effects, ROLE_REPLICA, &message);
+    effects_send_here (EFFECTS (self), ROLE_REPLICA, &message);
     if (asked) {
         uint64_t half_us = (operation->deadline_us - operation->began_us) / 2;
         operation_wake (operation,
@@ -594,16 +590,15 @@ step_t report_begin (operation_t *operation, effects_t *effects)
     return STEP_CONTINUE;
 }
 
-step_t report_reply (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                     effects_t *effects)
+step_t report_reply (coordinator_t *self, operation_t *operation)
 {
     if (operation->client.size == 0 && operation->forward.from == 0) {
         operation->answered = true;
         uint64_t interval_us = self->settings.monitor_ms * (uint64_t) 1000;
         /* If the last event was late, it is enough. */
-        if (now_us < self->interval_ended_us + interval_us / 2)
+        if (self->now_us < self->interval_ended_us + interval_us / 2)
             return STEP_DONE;
-        self->interval_ended_us = now_us;
+        self->interval_ended_us = self->now_us;
         statistics_end_interval (&self->statistics);
         stats_t stats;
         s_gather (self, &stats);
@@ -613,22 +608,21 @@ step_t report_reply (coordinator_t *self, operation_t *operation, uint64_t now_u
         GIVE (stats, &stats, no_cluster, self->ring == NULL);
         GIVE (stats, &stats, stood_still, self->pauses.longest_us);
         self->pauses.longest_us = 0;
-        effects_publish (effects, "stats", &stats_schema, &stats);
+        effects_publish (EFFECTS (self), "stats", &stats_schema, &stats);
         codec_clear (&stats_schema, &stats);
     } else if (operation->op == OP_STATUS)
-        s_status (self, operation, now_us, effects);
+        s_status (self, operation);
     else
-        s_stats (self, operation, now_us, effects);
+        s_stats (self, operation);
     return STEP_DONE;
 }
 
-step_t report_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                    effects_t *effects)
+step_t report_tick (coordinator_t *self, operation_t *operation)
 {
-    if (self->store_stats_us > 0 && now_us < self->store_stats_us + STATS_AGE_US)
-        return report_reply (self, operation, now_us, effects);
-    if (now_us < operation->deadline_us)
+    if (self->store_stats_us > 0 && self->now_us < self->store_stats_us + STATS_AGE_US)
+        return report_reply (self, operation);
+    if (self->now_us < operation->deadline_us)
         return STEP_CONTINUE;
-    return reply_failure (self, operation, effects, STATUS_TIMEOUT,
+    return reply_failure (self, operation, STATUS_TIMEOUT,
                           "the node's storage did not answer in time; try again");
 }

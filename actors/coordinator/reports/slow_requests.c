@@ -63,7 +63,7 @@ static void s_publish (slow_requests_t *self, slow_request_t event, uint64_t now
 }
 
 /*  Completes the entry, keeps a copy, and publishes it. */
-static void s_add (coordinator_t *self, slow_request_t *entry, effects_t *effects)
+static void s_add (coordinator_t *self, slow_request_t *entry)
 {
     slow_requests_t *log = &self->slow_requests;
     GIVE (slow_request, entry, node, bytes_text (self->settings.name));
@@ -71,11 +71,11 @@ static void s_add (coordinator_t *self, slow_request_t *entry, effects_t *effect
     slow_request_t *place = &log->latest[log->count++ % SLOW_REQUESTS_LATEST_COUNT];
     s_retire (log, place, self->wall_ms);
     codec_copy (&slow_request_schema, entry, place);
-    s_publish (log, *entry, self->stepped_us, effects);
+    s_publish (log, *entry, self->now_us, EFFECTS (self));
 }
 
 void slow_requests_note (coordinator_t *self, const operation_t *operation, status_t status,
-                         attempt_list_t receipt, effects_t *effects)
+                         attempt_list_t receipt)
 {
     char sentence[LIMIT_SENTENCE_BYTES];
     slow_request_t entry = {0};
@@ -83,16 +83,16 @@ void slow_requests_note (coordinator_t *self, const operation_t *operation, stat
     if (operation->key.size > 0)
         GIVE (slow_request, &entry, key, bytes_lend (operation->key));
     GIVE (slow_request, &entry, status, bytes_text (status_name (status)));
-    GIVE (slow_request, &entry, took, self->stepped_us - operation->began_us);
+    GIVE (slow_request, &entry, took, self->now_us - operation->began_us);
     GIVE (slow_request, &entry, cause,
           bytes_text (time_account_describe (self, operation, sentence)));
     GIVE (slow_request, &entry, message, bytes_text (sentence));
     GIVE (slow_request, &entry, explain, receipt);
-    s_add (self, &entry, effects);
+    s_add (self, &entry);
     codec_clear (&slow_request_schema, &entry);
 }
 
-void slow_requests_note_pause (coordinator_t *self, effects_t *effects)
+void slow_requests_note_pause (coordinator_t *self)
 {
     uint64_t took_us = self->pauses.ended_us - self->pauses.began_us;
     if (self->settings.slow_ms == 0 || took_us <= self->settings.slow_ms * UINT64_C (1000))
@@ -105,7 +105,7 @@ void slow_requests_note_pause (coordinator_t *self, effects_t *effects)
     GIVE (slow_request, &entry, took, took_us);
     GIVE (slow_request, &entry, cause, bytes_text ("pause"));
     GIVE (slow_request, &entry, message, bytes_text (sentence));
-    s_add (self, &entry, effects);
+    s_add (self, &entry);
 }
 
 slow_request_list_t slow_requests_list (const slow_requests_t *self)

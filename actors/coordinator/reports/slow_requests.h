@@ -34,9 +34,9 @@ void slow_requests_clear (slow_requests_t *self);
 /*  Keeps a slow request whose client has just got `status`. Takes the list, which is that of
  *  `explain`. */
 void slow_requests_note (coordinator_t *self, const operation_t *operation, status_t status,
-                         attempt_list_t receipt, effects_t *effects);
+                         attempt_list_t receipt);
 /*  Keeps the pause that has just ended (pauses.h), if it is longer than request/slow. */
-void slow_requests_note_pause (coordinator_t *self, effects_t *effects);
+void slow_requests_note_pause (coordinator_t *self);
 
 /*  Returns all entries, unsorted. The caller frees the items, which borrow their contents. */
 slow_request_list_t slow_requests_list (const slow_requests_t *self);

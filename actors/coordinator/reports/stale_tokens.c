@@ -30,7 +30,7 @@ static bool s_is_stale (const ring_t *ring, bytes_t addresses)
     return addresses.size > 0;
 }
 
-void stale_tokens_report (const coordinator_t *self, uint64_t now_us, status_reply_t *status)
+void stale_tokens_report (const coordinator_t *self, status_reply_t *status)
 {
     if (self->access.keyring.stage == KEYS_NONE || self->ring == NULL)
         return;
@@ -38,7 +38,7 @@ void stale_tokens_report (const coordinator_t *self, uint64_t now_us, status_rep
     for (size_t i = 0; i < self->access.tokens.count && stale.count < LIMIT_STALE_TOKENS_COUNT;
          i++) {
         const user_row_t *token = &self->access.tokens.items[i];
-        bool in_use = self->note_us[i] > 0 && now_us < self->note_us[i] + IN_USE_US;
+        bool in_use = self->note_us[i] > 0 && self->now_us < self->note_us[i] + IN_USE_US;
         if (!in_use || !s_is_stale (self->ring, token->addresses))
             continue;
         stale_token_t row = {0};

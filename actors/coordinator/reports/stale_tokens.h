@@ -11,7 +11,7 @@
 
 /*  In a cluster with a secret, lists the stale tokens that this node has seen in about the last
  *  minute. The rows borrow their texts. */
-void stale_tokens_report (const coordinator_t *self, uint64_t now_us, status_reply_t *status);
+void stale_tokens_report (const coordinator_t *self, status_reply_t *status);
 /*  Omits the list unless the client may monitor the cluster, because it names other users. */
 void stale_tokens_conceal (const operation_t *operation, status_reply_t *status);
 

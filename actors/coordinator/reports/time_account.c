@@ -97,7 +97,7 @@ void time_account_add (const coordinator_t *self, operation_t *operation, const 
         return;
     time_account_t *waits = &operation->waits;
     waits->stepped_us = s_max (waits->stepped_us, operation->began_us);
-    wait_blame_t blame = {.took_us = self->stepped_us - waits->stepped_us};
+    wait_blame_t blame = {.took_us = self->now_us - waits->stepped_us};
     if (self->pauses.ended_us > waits->stepped_us) {
         uint64_t paused_us =
             self->pauses.ended_us - s_max (self->pauses.began_us, waits->stepped_us);
@@ -107,9 +107,9 @@ void time_account_add (const coordinator_t *self, operation_t *operation, const 
     wait_kind_t kind = s_classify (self, operation, &blame);
     s_add (waits, kind, &blame);
     if (kind == WAIT_FLUSH)
-        waits->flushed_us = self->stepped_us;
+        waits->flushed_us = self->now_us;
     if (reply != NULL)
-        s_take_flush (waits, reply, self->stepped_us);
+        s_take_flush (waits, reply, self->now_us);
 }
 
 /* ---- the sentence ---- */

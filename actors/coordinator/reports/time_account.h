@@ -19,10 +19,10 @@ void time_account_add (const coordinator_t *self, operation_t *operation, const 
 static inline void time_account_note (const coordinator_t *self, operation_t *operation,
                                       const message_t *reply)
 {
-    uint64_t now_us = self->stepped_us;
-    if (now_us - operation->began_us > self->long_wait_us || now_us >= operation->deadline_us)
+    if (self->now_us - operation->began_us > self->long_wait_us ||
+        self->now_us >= operation->deadline_us)
         time_account_add (self, operation, reply);
-    operation->waits.stepped_us = now_us;
+    operation->waits.stepped_us = self->now_us;
 }
 
 /*  Returns the `cause` of a slow request (protocol.md), and writes a sentence on its longest kind

@@ -82,7 +82,7 @@ static const watched_peer_t *s_choose (gossip_t *self)
     return failure_detector_find (detector, node);
 }
 
-static void s_ask (gossip_t *self, const probe_t *said, effects_t *effects)
+static void s_ask (gossip_t *self, const probe_t *said)
 {
     latency_sampler_t *sampler = &self->sampler;
     const watched_peer_t *peer = s_choose (self);
@@ -95,20 +95,20 @@ static void s_ask (gossip_t *self, const probe_t *said, effects_t *effects)
         sampler->alert_us = self->now_us + RECENT_US;
     if (delay_us > LATE_US)
         s_record (sampler, 0, delay_us, self->now_us);
-    failure_detector_send (&self->detector, peer, self->now_us, said, effects);
+    failure_detector_send (&self->detector, peer, self->now_us, said, EFFECTS (self));
     sampler->asked = peer->node;
     sampler->sent_us = self->now_us;
     /* A sample without an answer counts for nothing: silence is the failure detector's matter. */
     sampler->due_us = self->now_us + UINT64_C (2) * GOSSIP_SECOND_US;
 }
 
-void latency_sampler_tick (gossip_t *self, const probe_t *said, effects_t *effects)
+void latency_sampler_tick (gossip_t *self, const probe_t *said)
 {
     if (!self->settings.samples_latency)
         return;
     if (self->now_us >= self->sampler.due_us)
-        s_ask (self, said, effects);
-    effects_wake (effects, self->sampler.due_us);
+        s_ask (self, said);
+    effects_wake (EFFECTS (self), self->sampler.due_us);
 }
 
 bool latency_sampler_take (gossip_t *self, uint64_t node, const probe_reply_t *reply)

@@ -50,7 +50,7 @@ typedef struct {
  *  would count, and this member would seem healthier than its peers. */
 size_t latency_sampler_draw (rng_t *rng, const uint32_t *targets, size_t count);
 /*  Sends a sample if one is due, and sets the next tick. `said` is what a probe reports. */
-void latency_sampler_tick (gossip_t *self, const probe_t *said, effects_t *effects);
+void latency_sampler_tick (gossip_t *self, const probe_t *said);
 /*  Call with each probe_reply. Returns true if it answers the open sample. */
 bool latency_sampler_take (gossip_t *self, uint64_t node, const probe_reply_t *reply);
 /*  Renews `report`. Call once a second. */

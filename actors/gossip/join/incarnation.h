@@ -66,14 +66,14 @@ void incarnation_rekey (gossip_t *self, bytes_t public_key);
  *  reports what it was told. If it was told nothing, the copy is not noticed. Members store these
  *  marks while they purge (replica/purge/aging.h).
  */
-void incarnation_look (gossip_t *self, uint64_t found, effects_t *effects);
+void incarnation_look (gossip_t *self, uint64_t found);
 /*  Does what is due; `incarnation_wake` is when the next tick is due. */
-void incarnation_tick (gossip_t *self, effects_t *effects);
+void incarnation_tick (gossip_t *self);
 uint64_t incarnation_wake (const gossip_t *self);
 
 /*  Greets the member if this node is unconfirmed. The greeting goes to the endpoint in `hello`, or
  *  to that in the member's row if `hello` is NULL. */
-void incarnation_ask (gossip_t *self, uint64_t node, const hello_t *hello, effects_t *effects);
+void incarnation_ask (gossip_t *self, uint64_t node, const hello_t *hello);
 /*  Takes the store's watermark. A node that reaches no member keeps reporting its old one.
  *  Otherwise, other writes could let a reverted node catch up with the one that members know. */
 void incarnation_raise_watermark (gossip_t *self, uint64_t mark);
@@ -84,7 +84,7 @@ void incarnation_raise_watermark (gossip_t *self, uint64_t mark);
  *  and reply tells its receiver the highest watermark that the receiver's process has reported. If
  *  the node has a lower one, its folder goes aside. No delay or pause can cause that, because the
  *  watermark of a process never falls. Until that probe, see ring_missed_time. */
-bool incarnation_defers (gossip_t *self, const message_t *message, effects_t *effects);
+bool incarnation_defers (gossip_t *self, const message_t *message);
 /*  These take a refusal and a request to join as weak answers. */
 void incarnation_answered (gossip_t *self, const hello_t *hello);
 void incarnation_asked (gossip_t *self, const ask_join_t *ask);
@@ -93,14 +93,12 @@ void incarnation_asked (gossip_t *self, const ask_join_t *ask);
 void incarnation_persisted (gossip_t *self, const identity_t *identity);
 
 /*  A greeting came. It may have the sender's row of this node. */
-void incarnation_shown (gossip_t *self, const message_t *greeting, effects_t *effects);
+void incarnation_shown (gossip_t *self, const message_t *greeting);
 /*  Another node sent a row of this node, which serves. */
-void incarnation_row (gossip_t *self, const message_t *message, const member_t *row,
-                      effects_t *effects);
+void incarnation_row (gossip_t *self, const message_t *message, const member_t *row);
 /*  A hello came from another process of this node. `asked`: the sender waits for an answer. */
-void incarnation_meet (gossip_t *self, const hello_t *hello, uint64_t nonce, bool asked,
-                       effects_t *effects);
+void incarnation_meet (gossip_t *self, const hello_t *hello, uint64_t nonce, bool asked);
 /*  Another process of this node refuses this one, because it is older. */
-void incarnation_refused (gossip_t *self, const message_t *refusal, effects_t *effects);
+void incarnation_refused (gossip_t *self, const message_t *refusal);
 
 #endif

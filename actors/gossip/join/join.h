@@ -31,9 +31,8 @@ typedef struct {
 
 /*  Another node asks whether there is a cluster, or answers that there is one. `hello` is that
  *  of the message, a `greet` or `digest`. */
-void join_greet (gossip_t *self, const hello_t *hello, const message_t *message,
-                 effects_t *effects);
-void join_greeting (gossip_t *self, const message_t *message, effects_t *effects);
+void join_greet (gossip_t *self, const hello_t *hello, const message_t *message);
+void join_greeting (gossip_t *self, const message_t *message);
 
 /*  A node asks to join. An unknown node is admitted when it has answered a greeting.
  *
@@ -41,14 +40,14 @@ void join_greeting (gossip_t *self, const message_t *message, effects_t *effects
  *  and miss the cluster's first writes. The new node would then get its slots as READY without
  *  their data (placement_apply.c). The test bootstrap/a_cluster_with_data_takes_who_asks shows
  *  it. */
-void join_ask (gossip_t *self, const message_t *message, effects_t *effects);
-void join_decide (gossip_t *self, effects_t *effects);
+void join_ask (gossip_t *self, const message_t *message);
+void join_decide (gossip_t *self);
 /*  Welcomes the admitted nodes whose rows are in effect. */
-void join_welcome (gossip_t *self, effects_t *effects);
+void join_welcome (gossip_t *self);
 
 /*  Returns true if the message is a probe, a probe's reply or has a hello, and its sender's release
  *  is too old. Gossip must then ignore it, so that the sender counts as down and joins nothing.
  *  After a hello, the logs of both nodes say why. */
-bool join_refuses_old_release (gossip_t *self, const message_t *message, effects_t *effects);
+bool join_refuses_old_release (gossip_t *self, const message_t *message);
 
 #endif

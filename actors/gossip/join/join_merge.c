@@ -29,21 +29,21 @@ bool join_merge_waits (const gossip_t *self)
 }
 
 /*  The merger has failed. The operator's reply and the log say why. */
-static void s_fail (gossip_t *self, const char *why, effects_t *effects)
+static void s_fail (gossip_t *self, const char *why)
 {
     char text[LIMIT_SENTENCE_BYTES];
     snprintf (text, sizeof text, "%.*s; this node stays in its own cluster, and keeps its data",
               (int) (sizeof text / 2), why);
-    effects_log (effects, LEVEL_WARNING, "not merged: %s", text);
-    admin_reply_join (self, STATUS_BAD_REQUEST, text, effects);
+    effects_log (EFFECTS (self), LEVEL_WARNING, "not merged: %s", text);
+    admin_reply_join (self, STATUS_BAD_REQUEST, text);
     bytes_clear (&self->bootstrap.target);
     join_merge_clear (self);
 }
 
 /*  Both nodes are in one cluster: the other one may have joined this one's. */
-static void s_end (gossip_t *self, effects_t *effects)
+static void s_end (gossip_t *self)
 {
-    admin_reply_join (self, STATUS_OK, "", effects);
+    admin_reply_join (self, STATUS_OK, "");
     bytes_clear (&self->bootstrap.target);
     join_merge_clear (self);
 }
@@ -68,26 +68,26 @@ static void s_hello (const gossip_t *self, hello_t *hello)
     hello->cluster = 0;
 }
 
-static void s_greet (const gossip_t *self, bytes_t endpoint, effects_t *effects)
+static void s_greet (gossip_t *self, bytes_t endpoint)
 {
     if (gossip_is_own (self, endpoint))
         return;
     message_t *message = message_new (MESSAGE_greet);
     s_hello (self, &message->greet.hello);
-    effects_send_endpoint (effects, endpoint, &message);
+    effects_send_endpoint (EFFECTS (self), endpoint, &message);
 }
 
-static void s_ask (const gossip_t *self, effects_t *effects)
+static void s_ask (gossip_t *self)
 {
     message_t *message = message_new (MESSAGE_ask_join);
     member_t own = bootstrap_row (self, MEMBER_JOINING);
     own.node = self->merge.node;
     s_hello (self, &message->ask_join.hello);
     codec_copy (&member_schema, &own, &message->ask_join.member);
-    effects_send_endpoint (effects, self->bootstrap.target, &message);
+    effects_send_endpoint (EFFECTS (self), self->bootstrap.target, &message);
 }
 
-void join_merge_begin (gossip_t *self, bytes_t seed, effects_t *effects)
+void join_merge_begin (gossip_t *self, bytes_t seed)
 {
     join_merge_t *merge = &self->merge;
     join_merge_clear (self);
@@ -99,7 +99,7 @@ void join_merge_begin (gossip_t *self, bytes_t seed, effects_t *effects)
     merge->heard = false;
     merge->since_us = merge->next_us = self->now_us;
     merge->until_us = self->now_us + PATIENCE_US;
-    join_merge_tick (self, effects);
+    join_merge_tick (self);
 }
 
 uint64_t join_merge_wake (const gossip_t *self)
@@ -107,7 +107,7 @@ uint64_t join_merge_wake (const gossip_t *self)
     return s_runs (self) ? self->merge.next_us : UINT64_MAX;
 }
 
-void join_merge_tick (gossip_t *self, effects_t *effects)
+void join_merge_tick (gossip_t *self)
 {
     join_merge_t *merge = &self->merge;
     if (join_merge_wake (self) > self->now_us)
@@ -116,22 +116,20 @@ void join_merge_tick (gossip_t *self, effects_t *effects)
     if (!merge->heard && self->now_us - merge->since_us >= SILENCE_US)
         s_fail (self,
                 "no member of another cluster answers there: give the gossip endpoint of a running "
-                "member, as tcp://HOST:PORT",
-                effects);
+                "member, as tcp://HOST:PORT");
     else if (self->now_us >= merge->until_us)
         s_fail (self,
                 "the other cluster answers, but has not admitted this node: see the log of the "
-                "member that was asked, and try again",
-                effects);
+                "member that was asked, and try again");
     else if (s_has_come (self))
-        s_end (self, effects);
+        s_end (self);
     else if (self->bootstrap.target.size > 0)
-        s_ask (self, effects);
+        s_ask (self);
     else if (merge->seed.size > 0)
-        s_greet (self, merge->seed, effects);
+        s_greet (self, merge->seed);
     else
         for (size_t i = 0; i < self->settings.seeds_count; i++)
-            s_greet (self, bytes_text (self->settings.seeds[i]), effects);
+            s_greet (self, bytes_text (self->settings.seeds[i]));
 }
 
 /*  Whether the hello is from another cluster while a merger is on. */
@@ -141,14 +139,14 @@ static bool s_concerns (const gossip_t *self, const hello_t *hello)
            hello->cluster != gossip_cluster (self);
 }
 
-bool join_merge_greeted (const gossip_t *self, const hello_t *hello, effects_t *effects)
+bool join_merge_greeted (gossip_t *self, const hello_t *hello)
 {
     if (!s_concerns (self, hello) || !join_merge_waits (self) ||
         hello->cluster != self->bootstrap.cluster)
         return false;
     message_t *message = message_new (MESSAGE_greeting);
     s_hello (self, &message->greeting.hello);
-    effects_send_endpoint (effects, hello->gossip, &message);
+    effects_send_endpoint (EFFECTS (self), hello->gossip, &message);
     return true;
 }
 
@@ -159,11 +157,11 @@ static bool s_is_there (const gossip_t *self, const hello_t *hello)
            bytes_equal (self->merge.seed, hello->gossip);
 }
 
-bool join_merge_greeting (gossip_t *self, const hello_t *hello, effects_t *effects)
+bool join_merge_greeting (gossip_t *self, const hello_t *hello)
 {
     char why[LIMIT_SENTENCE_BYTES];
     if (s_is_there (self, hello)) {
-        s_end (self, effects);
+        s_end (self);
         return false;
     }
     if (!s_concerns (self, hello))
@@ -172,37 +170,37 @@ bool join_merge_greeting (gossip_t *self, const hello_t *hello, effects_t *effec
     if (self->bootstrap.target.size > 0)
         return true;
     if (hello_differs (self, hello, why))
-        s_fail (self, why, effects);
+        s_fail (self, why);
     else {
         self->bootstrap.target = bytes_copy (hello->gossip.data, hello->gossip.size);
         self->bootstrap.cluster = hello->cluster;
         self->merge.next_us = self->now_us;
-        join_merge_tick (self, effects);
+        join_merge_tick (self);
     }
     return true;
 }
 
-bool join_merge_refused (gossip_t *self, const refusal_t *refusal, effects_t *effects)
+bool join_merge_refused (gossip_t *self, const refusal_t *refusal)
 {
     char why[LIMIT_SENTENCE_BYTES];
     if (!s_concerns (self, &refusal->hello))
         return false;
     self->merge.heard = true;
     if (hello_differs (self, &refusal->hello, why))
-        s_fail (self, why, effects);
+        s_fail (self, why);
     else if (refusal->final) /* otherwise it refuses this node as a member of its own cluster */
-        s_fail (self, hello_clean (refusal->message, why), effects);
+        s_fail (self, hello_clean (refusal->message, why));
     return true;
 }
 
-void join_merge_switch (gossip_t *self, effects_t *effects)
+void join_merge_switch (gossip_t *self)
 {
-    effects_log (effects, LEVEL_NOTICE,
+    effects_log (EFFECTS (self), LEVEL_NOTICE,
                  "leaving this cluster for the other one, with this node's data");
     bootstrap_forget (self);
     join_merge_clear (self);
     self->node = self->merge.node;
     self->merge.node = 0;
     self->admin.joined = true;
-    announce_none (self, effects);
+    announce_none (self);
 }

@@ -31,21 +31,21 @@ typedef struct {
 
 /*  An operator's request: joins the cluster of `seed`, or of the configured seeds if it is empty.
  *  Replies when it is done, or has failed. */
-void join_merge_begin (gossip_t *self, bytes_t seed, effects_t *effects);
+void join_merge_begin (gossip_t *self, bytes_t seed);
 /*  Does what is due; `join_merge_wake` is when the next tick is due. */
-void join_merge_tick (gossip_t *self, effects_t *effects);
+void join_merge_tick (gossip_t *self);
 uint64_t join_merge_wake (const gossip_t *self);
 
 /*  A node of the other cluster greets this node, answers it, or refuses it. Each function returns
  *  whether the message was about the merger. */
-bool join_merge_greeted (const gossip_t *self, const hello_t *hello, effects_t *effects);
-bool join_merge_greeting (gossip_t *self, const hello_t *hello, effects_t *effects);
-bool join_merge_refused (gossip_t *self, const refusal_t *refusal, effects_t *effects);
+bool join_merge_greeted (gossip_t *self, const hello_t *hello);
+bool join_merge_greeting (gossip_t *self, const hello_t *hello);
+bool join_merge_refused (gossip_t *self, const refusal_t *refusal);
 
 /*  Whether the node waits for a welcome of the cluster bootstrap.cluster. */
 bool join_merge_waits (const gossip_t *self);
 /*  The node is admitted: it forgets its own cluster. */
-void join_merge_switch (gossip_t *self, effects_t *effects);
+void join_merge_switch (gossip_t *self);
 
 void join_merge_clear (gossip_t *self);
 

@@ -7,8 +7,8 @@
 
 /*  A member admits this node. If a member has this node's name and a lost folder, this node gets
  *  that member's id. */
-void join_reply_welcome (gossip_t *self, const message_t *message, effects_t *effects);
+void join_reply_welcome (gossip_t *self, const message_t *message);
 /*  Another node refuses this one, and says why. */
-void join_reply_refusal (gossip_t *self, const message_t *message, effects_t *effects);
+void join_reply_refusal (gossip_t *self, const message_t *message);
 
 #endif

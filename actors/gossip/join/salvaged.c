@@ -28,16 +28,16 @@ bool salvaged_is_flagged (const ask_join_t *ask)
     return ask->hello.cluster == 0 && ask->member.nonce == 0 && ask->hello.data;
 }
 
-void salvaged_refuse (gossip_t *self, const hello_t *hello, effects_t *effects)
+void salvaged_refuse (gossip_t *self, const hello_t *hello)
 {
     /* Without a known removal, this table may be outdated, so the node is left to ask again. */
     bool removed = false;
     for (size_t i = 0; i < self->table.members_count; i++)
         removed |= s_was_named (&self->table.members[i].newest, hello->name);
-    hello_refuse (self, hello, removed, removed ? s_removed : s_unknown, effects);
+    hello_refuse (self, hello, removed, removed ? s_removed : s_unknown);
 }
 
-bool salvaged_halt_if_replaced (gossip_t *self, const welcome_t *welcome, effects_t *effects)
+bool salvaged_halt_if_replaced (gossip_t *self, const welcome_t *welcome)
 {
     uint64_t was = self->bootstrap.former_node, offered = welcome->identity.node;
     if (!self->bootstrap.salvaged || offered == self->node || offered == was)
@@ -46,6 +46,6 @@ bool salvaged_halt_if_replaced (gossip_t *self, const welcome_t *welcome, effect
     for (size_t i = 0; i < welcome->members.count; i++)
         replaced |= s_was_named (&welcome->members.items[i], bytes_text (self->settings.name));
     if (replaced)
-        gossip_halt (self, effects, s_removed);
+        gossip_halt (self, s_removed);
     return replaced;
 }

@@ -16,9 +16,9 @@
 void salvaged_flag (const gossip_t *self, ask_join_t *ask);
 bool salvaged_is_flagged (const ask_join_t *ask);
 /*  Refuses a flagged request whose name no member has. */
-void salvaged_refuse (gossip_t *self, const hello_t *hello, effects_t *effects);
+void salvaged_refuse (gossip_t *self, const hello_t *hello);
 /*  Halts the node and returns true if the welcome may offer the place of a member other than the
  *  one that stored the salvaged records. */
-bool salvaged_halt_if_replaced (gossip_t *self, const welcome_t *welcome, effects_t *effects);
+bool salvaged_halt_if_replaced (gossip_t *self, const welcome_t *welcome);
 
 #endif

@@ -91,7 +91,7 @@ static bool s_is_free (const gossip_t *self)
            (bootstrap_entitled (self) || self->now_us - bootstrap->since_us >= SEEDS_FIRST_US);
 }
 
-void strangers_inquire (gossip_t *self, const hello_t *hello, effects_t *effects)
+void strangers_inquire (gossip_t *self, const hello_t *hello)
 {
     bootstrap_t *bootstrap = &self->bootstrap;
     if (hello->cluster == 0 || hello->cluster == gossip_cluster (self) || !s_is_free (self) ||
@@ -106,7 +106,7 @@ void strangers_inquire (gossip_t *self, const hello_t *hello, effects_t *effects
     message->ask_join.hello.cluster = 0;
     message->ask_join.hello.data = false; /* else it is the request of salvaged.h */
     codec_copy (&member_schema, &own, &message->ask_join.member);
-    effects_send_endpoint (effects, hello->gossip, &message);
+    effects_send_endpoint (EFFECTS (self), hello->gossip, &message);
 }
 
 bool strangers_is_home (const gossip_t *self, const welcome_t *welcome)

@@ -18,7 +18,7 @@
 bool strangers_told (const gossip_t *self, const hello_t *hello, const message_t *message);
 
 /*  Sends an inquiry to the sender of the hello, if this node may be a member of its cluster. */
-void strangers_inquire (gossip_t *self, const hello_t *hello, effects_t *effects);
+void strangers_inquire (gossip_t *self, const hello_t *hello);
 /*  Returns true if the welcome answers an inquiry, and shows this node's own cluster. */
 bool strangers_is_home (const gossip_t *self, const welcome_t *welcome);
 

@@ -130,7 +130,7 @@ static void s_withhold (gossip_t *self, slot_list_t *rows, bool urgent)
     }
 }
 
-void placement_apply (gossip_t *self, effects_t *effects)
+void placement_apply (gossip_t *self)
 {
     bool due = self->now_us >= self->placement.due_us && self->persist.in_flight == NULL;
     if (gossip_cluster (self) == 0 || (!self->placement.replan && !due))
@@ -145,7 +145,7 @@ void placement_apply (gossip_t *self, effects_t *effects)
     self->announce.ring_due |= settled != self->placement.settled;
     self->placement.settled = settled;
     s_come_up (self, &plan);
-    removal_give_up (self, &plan, effects);
+    removal_give_up (self, &plan);
     self->placement.replan = false;
     self->placement.due_us = UINT64_MAX;
     self->placement.withheld = false;
@@ -155,7 +155,7 @@ void placement_apply (gossip_t *self, effects_t *effects)
     s_withhold (self, &plan.steps, true);
     if (departure_withhold (self, &plan.assigned) || self->placement.withheld || voters_wait)
         s_plan_by (self, self->now_us + GOSSIP_SECOND_US);
-    transfers_consider (self, &plan.moves, plan.moving, effects);
+    transfers_consider (self, &plan.moves, plan.moving);
     if (self->transfers.wanted && self->now_us < self->transfers.offer_us)
         s_plan_by (self, self->transfers.offer_us);
     for (size_t i = 0; i < plan.surplus.count && (self->store.refuses & REFUSES_COPIES); i++)

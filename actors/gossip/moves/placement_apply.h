@@ -23,7 +23,7 @@ typedef struct {
 } placement_apply_t;
 
 /*  If a change or a timer calls for it, compares slots and target, and begins this node's moves. */
-void placement_apply (gossip_t *self, effects_t *effects);
+void placement_apply (gossip_t *self);
 /*  Whether this node is to have no slots at the end: it leaves, or was removed. */
 bool placement_apply_leaves (const gossip_t *self);
 

@@ -119,18 +119,18 @@ static bool s_refuses (const gossip_t *self, const admin_t *admin, replication_t
     return true;
 }
 
-static void s_reply (gossip_t *self, status_t status, const char *sentence, effects_t *effects)
+static void s_reply (gossip_t *self, status_t status, const char *sentence)
 {
     if (self->replicas.time != 0)
-        admin_reply (self->replicas.request, status, sentence, effects);
+        admin_reply (self, self->replicas.request, status, sentence);
     self->replicas.time = 0;
 }
 
-void replication_factor_ask (gossip_t *self, const admin_t *admin, effects_t *effects)
+void replication_factor_ask (gossip_t *self, const admin_t *admin)
 {
     char why[LIMIT_SENTENCE_BYTES];
     if (gossip_cluster (self) == 0 || gossip_has_left (self)) {
-        admin_reply (admin->request, STATUS_BAD_REQUEST, "this node is not a member", effects);
+        admin_reply (self, admin->request, STATUS_BAD_REQUEST, "this node is not a member");
         return;
     }
     const member_t *own = &cluster_state_find (&self->table, self->node)->newest;
@@ -138,28 +138,28 @@ void replication_factor_ask (gossip_t *self, const admin_t *admin, effects_t *ef
     replication_merge (&known, own);
     replication_t wanted = known;
     if (s_refuses (self, admin, &wanted, why)) {
-        admin_reply (admin->request, STATUS_BAD_REQUEST, why, effects);
+        admin_reply (self, admin->request, STATUS_BAD_REQUEST, why);
         return;
     }
     if (known.time == 0 && replication_compare (&known, &wanted) == 0 &&
         !replication_factor_is_unchosen (self)) {
-        admin_reply (admin->request, STATUS_OK, "", effects);
+        admin_reply (self, admin->request, STATUS_OK, "");
         return;
     }
-    s_reply (self, STATUS_UNAVAILABLE, "a later `replicas` replaced this request", effects);
+    s_reply (self, STATUS_UNAVAILABLE, "a later `replicas` replaced this request");
     upgrade_use (self, CAPABILITY_REPLICAS);
     self->replicas.request = admin->request;
     self->replicas.time = ++wanted.time;
     s_write (self, own, wanted);
     if (admin->n > 0 || admin->regions.count > 0)
-        effects_log (effects, LEVEL_NOTICE, "an operator has set the number of replicas to %u",
-                     wanted.n);
+        effects_log (EFFECTS (self), LEVEL_NOTICE,
+                     "an operator has set the number of replicas to %u", wanted.n);
     if (admin->deciding.size > 0)
-        effects_log (effects, LEVEL_NOTICE, "an operator has made %.*s the deciding region",
+        effects_log (EFFECTS (self), LEVEL_NOTICE, "an operator has made %.*s the deciding region",
                      HELLO_TEXT (admin->deciding));
 }
 
-void replication_factor_follow (gossip_t *self, effects_t *effects)
+void replication_factor_follow (gossip_t *self)
 {
     const entry_t *own = cluster_state_find (&self->table, self->node);
     replication_t known = cluster_state_replication (&self->table);
@@ -173,7 +173,7 @@ void replication_factor_follow (gossip_t *self, effects_t *effects)
     else if (known.time == 0)
         return;
     else if (known.time >= self->replicas.time)
-        s_reply (self, STATUS_OK, "", effects);
+        s_reply (self, STATUS_OK, "");
     replication_t told = {0};
     replication_merge (&told, &own->newest);
     if (replication_compare (&known, &told) > 0)

@@ -16,7 +16,7 @@ typedef struct {
 } replication_factor_t;
 
 /*  Refuses the request, or writes the factor into this node's row. The reply waits for the disk. */
-void replication_factor_ask (gossip_t *self, const admin_t *admin, effects_t *effects);
+void replication_factor_ask (gossip_t *self, const admin_t *admin);
 
 /*  The node has founded or resumed its cluster. If that has one copy and no cause for it yet, this
  *  notes in the identity whether n was chosen. Several machines keep their ONE_COPY_INHERITED. */
@@ -26,7 +26,7 @@ bool replication_factor_is_unchosen (const gossip_t *self);
 
 /*  Rows have taken effect. Copies the newest factor into this node's row, and replies. If the
  *  cluster has its one copy by default, a chosen cluster/n = 1 acts as `replicas 1`. */
-void replication_factor_follow (gossip_t *self, effects_t *effects);
+void replication_factor_follow (gossip_t *self);
 
 /*  Writes the rows that begin these steps. A step leaves one replica less to spare, so it waits
  *  while it could not end: an owner is away or full, or transfers are paused. Returns false if one

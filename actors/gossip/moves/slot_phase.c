@@ -189,7 +189,7 @@ void slot_phase_copy (gossip_t *self)
         }
 }
 
-void slot_phase_beat (gossip_t *self, effects_t *effects)
+void slot_phase_beat (gossip_t *self)
 {
     const identity_t *identity = &self->table.identity;
     if (!self->doubt.copy || !failure_detector_heard (&self->detector) ||
@@ -202,11 +202,12 @@ void slot_phase_beat (gossip_t *self, effects_t *effects)
                 return;
         }
     self->doubt.copy = false;
-    effects_merged (effects, "the restored data folder has merged with the other replicas, and "
-                             "takes part in conditional writes again");
+    effects_merged (EFFECTS (self),
+                    "the restored data folder has merged with the other replicas, and "
+                    "takes part in conditional writes again");
 }
 
-void slot_phase_doubt (gossip_t *self, const slot_damaged_t *doubt, effects_t *effects)
+void slot_phase_doubt (gossip_t *self, const slot_damaged_t *doubt)
 {
     const slot_t *row = s_own_slot (self, doubt->id, doubt->version);
     if (row == NULL)
@@ -219,12 +220,12 @@ void slot_phase_doubt (gossip_t *self, const slot_damaged_t *doubt, effects_t *e
     if (!gossip_may_complain (self, bytes_text (shared ? "damage" : "damage without a copy")))
         return;
     if (shared)
-        effects_log (effects, LEVEL_ERROR,
+        effects_log (EFFECTS (self), LEVEL_ERROR,
                      "a record of partition %u is damaged on this disk: its keys are fetched from "
                      "the other nodes; check the disk",
                      doubt->id.partition);
     else
-        effects_log (effects, LEVEL_ERROR,
+        effects_log (EFFECTS (self), LEVEL_ERROR,
                      "a record of partition %u is damaged on this disk, and no other node has a "
                      "copy: `get` of its key fails until it is written again; restore a backup if "
                      "there is one, and check the disk",

@@ -25,12 +25,12 @@ void slot_phase_set_all (gossip_t *self, slot_phase_t phase);
 /*  The folder is a backup: each own slot that has other owners becomes `copied` (core/ring.h). */
 void slot_phase_copy (gossip_t *self);
 /*  Each second: tells the runtime when such a folder has merged, and knows all its slots. */
-void slot_phase_beat (gossip_t *self, effects_t *effects);
+void slot_phase_beat (gossip_t *self);
 /*  Anti-entropy has merged an own slot with all other replicas, has handed a closing one to them,
  *  or has ended the passes of a change of voters. */
 void slot_phase_rebuilt (gossip_t *self, const slot_rebuilt_t *rebuilt);
 /*  The replica found a damaged record in an own slot. */
-void slot_phase_doubt (gossip_t *self, const slot_damaged_t *doubt, effects_t *effects);
+void slot_phase_doubt (gossip_t *self, const slot_damaged_t *doubt);
 /*  The replica has answered a `persist_rows` with empty moves. `all`: it made each of them. */
 void slot_phase_given (gossip_t *self, bool all);
 

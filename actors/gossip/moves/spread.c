@@ -48,10 +48,10 @@ static bool s_is_member (const gossip_t *self)
 
 /* ---- on request ---- */
 
-static void s_reply (gossip_t *self, status_t status, const char *sentence, effects_t *effects)
+static void s_reply (gossip_t *self, status_t status, const char *sentence)
 {
     if (self->spread.waits)
-        admin_reply (self->spread.request, status, sentence, effects);
+        admin_reply (self, self->spread.request, status, sentence);
     self->spread.waits = false;
 }
 
@@ -65,7 +65,7 @@ static const member_t *s_find_absent (const gossip_t *self)
 }
 
 /*  Replies when all members that are in reach have repeated their machines. */
-static void s_reply_if_repeated (gossip_t *self, effects_t *effects)
+static void s_reply_if_repeated (gossip_t *self)
 {
     for (size_t i = 0; i < self->table.members_count; i++) {
         const member_t *row = &self->table.members[i].now;
@@ -73,7 +73,7 @@ static void s_reply_if_repeated (gossip_t *self, effects_t *effects)
             gossip_is_able (self, row->node, 0))
             return;
     }
-    s_reply (self, STATUS_OK, "", effects);
+    s_reply (self, STATUS_OK, "");
 }
 
 /*  Returns STATUS_OK if the spreading may begin. Otherwise it fills `why`. */
@@ -88,7 +88,7 @@ static status_t s_judge (const gossip_t *self, char why[LIMIT_SENTENCE_BYTES])
     return absent != NULL ? STATUS_UNAVAILABLE : STATUS_OK;
 }
 
-void spread_ask (gossip_t *self, const admin_t *admin, effects_t *effects)
+void spread_ask (gossip_t *self, const admin_t *admin)
 {
     char why[LIMIT_SENTENCE_BYTES] = "this node is not a member";
     uint64_t time = s_is_member (self) ? s_known_time (self) : 0;
@@ -96,14 +96,14 @@ void spread_ask (gossip_t *self, const admin_t *admin, effects_t *effects)
                       : time == 0         ? s_judge (self, why)
                                           : STATUS_OK;
     if (status != STATUS_OK) {
-        admin_reply (admin->request, status, why, effects);
+        admin_reply (self, admin->request, status, why);
         return;
     }
-    s_reply (self, STATUS_UNAVAILABLE, "a later `spread` replaced this request", effects);
+    s_reply (self, STATUS_UNAVAILABLE, "a later `spread` replaced this request");
     self->spread.waits = true;
     self->spread.request = admin->request;
     s_write (self, time != 0 ? time : cluster_state_time (&self->table) + 1);
-    s_reply_if_repeated (self, effects);
+    s_reply_if_repeated (self);
 }
 
 /* ---- with a shard ---- */
@@ -140,7 +140,7 @@ static bool s_seems_due (const gossip_t *self)
 }
 
 /*  Probes all members when that is due. Returns true if all have answered since. */
-static bool s_confirm (gossip_t *self, effects_t *effects)
+static bool s_confirm (gossip_t *self)
 {
     spread_t *spread = &self->spread;
     bool probes = !spread->probed && self->now_us >= spread->probe_us, all = true;
@@ -148,7 +148,7 @@ static bool s_confirm (gossip_t *self, effects_t *effects)
     for (size_t i = 0; i < self->detector.count; i++) {
         all &= self->detector.items[i].newest_us >= spread->probe_us;
         if (probes)
-            probe_ask (self, self->detector.items[i].node, effects);
+            probe_ask (self, self->detector.items[i].node);
     }
     return all;
 }
@@ -162,7 +162,7 @@ static uint64_t s_earliest_time (const gossip_t *self)
     return FIRST_TIME;
 }
 
-void spread_tick (gossip_t *self, effects_t *effects)
+void spread_tick (gossip_t *self)
 {
     spread_t *spread = &self->spread;
     if (!s_seems_due (self))
@@ -170,7 +170,7 @@ void spread_tick (gossip_t *self, effects_t *effects)
     else if (spread->probe_us == 0) {
         spread->probe_us = self->now_us + STATS_US;
         spread->probed = false;
-    } else if (s_confirm (self, effects))
+    } else if (s_confirm (self))
         s_write (self, s_earliest_time (self));
     bool holds = spread->probe_us != 0 && self->now_us < spread->probe_us + HOLD_US;
     self->placement.replan |= holds != spread->holds;
@@ -184,15 +184,15 @@ uint64_t spread_wake (const gossip_t *self)
 
 /* ---- following ---- */
 
-void spread_follow (gossip_t *self, effects_t *effects)
+void spread_follow (gossip_t *self)
 {
     uint64_t time = s_known_time (self);
     self->spread.wanted = time == 0 && s_is_wanted (self);
     if (self->spread.wanted && !gossip_own_data (self))
-        gossip_ask_stats (self, effects);
+        gossip_ask_stats (self);
     if (time == 0 || !s_is_member (self))
         return;
-    s_reply_if_repeated (self, effects);
+    s_reply_if_repeated (self);
     s_write (self, time);
     relocation_follow (self);
 }

@@ -29,15 +29,15 @@ typedef struct {
 
 /*  Refuses the request, or writes the time into this node's row. The reply waits until the other
  *  members have copied it. */
-void spread_ask (gossip_t *self, const admin_t *admin, effects_t *effects);
+void spread_ask (gossip_t *self, const admin_t *admin);
 
 /*  Sets the time in the row of a member that this node admits. */
 void spread_admit (gossip_t *self, member_t *row);
 
 /*  Rows of members have taken effect. Copies the time into this node's row, and replies. */
-void spread_follow (gossip_t *self, effects_t *effects);
+void spread_follow (gossip_t *self);
 /*  Begins in an empty cluster, as soon as all members have said that it is empty. */
-void spread_tick (gossip_t *self, effects_t *effects);
+void spread_tick (gossip_t *self);
 /*  Returns when the next tick is due. */
 uint64_t spread_wake (const gossip_t *self);
 

@@ -105,8 +105,7 @@ static bytes_t s_name (const gossip_t *self, uint64_t node)
 }
 
 /*  Publishes a step of an own slot's move. */
-static void s_publish (const gossip_t *self, const slot_t *row, uint64_t to, const char *phase,
-                       effects_t *effects)
+static void s_publish (gossip_t *self, const slot_t *row, uint64_t to, const char *phase)
 {
     transfer_event_t event = {0};
     GIVE (transfer_event, &event, node, bytes_text (self->settings.name));
@@ -118,7 +117,7 @@ static void s_publish (const gossip_t *self, const slot_t *row, uint64_t to, con
     GIVE (transfer_event, &event, phase, bytes_text (phase));
     GIVE (transfer_event, &event, done, 0);
     GIVE (transfer_event, &event, total, 0);
-    effects_publish (effects, "transfer", &transfer_event_schema, &event);
+    effects_publish (EFFECTS (self), "transfer", &transfer_event_schema, &event);
 }
 
 /*  Writes the next row of an own slot. */
@@ -177,7 +176,7 @@ static size_t s_expire (gossip_t *self)
     return open;
 }
 
-static void s_offer (gossip_t *self, const slot_t *row, uint64_t to, effects_t *effects)
+static void s_offer (gossip_t *self, const slot_t *row, uint64_t to)
 {
     transfers_t *transfers = &self->transfers;
     assert (transfers->proposals_count < TRANSFERS_NOTES);
@@ -186,8 +185,8 @@ static void s_offer (gossip_t *self, const slot_t *row, uint64_t to, effects_t *
     message_t *message = message_new (MESSAGE_offer);
     message->offer.id = s_id (row);
     message->offer.version = row->version;
-    gossip_send (self, to, bytes_view (NULL, 0), &message, effects);
-    s_publish (self, row, to, "offer", effects);
+    gossip_send (self, to, bytes_view (NULL, 0), &message);
+    s_publish (self, row, to, "offer");
 }
 
 /*  Whether the move's next owner can be asked, and was not asked lately. */
@@ -203,8 +202,7 @@ void transfers_disturb (gossip_t *self)
     self->transfers.offer_us = self->now_us + CALM_US;
 }
 
-void transfers_consider (gossip_t *self, const slot_list_t *moves, size_t moving,
-                         effects_t *effects)
+void transfers_consider (gossip_t *self, const slot_list_t *moves, size_t moving)
 {
     transfers_t *transfers = &self->transfers;
     transfers->wanted = moves->count > 0;
@@ -217,16 +215,16 @@ void transfers_consider (gossip_t *self, const slot_list_t *moves, size_t moving
         const slot_t *row = s_row (self, s_id (move), move->version);
         if (row == NULL || !s_may_offer (self, move))
             continue;
-        s_offer (self, row, move->pending, effects);
+        s_offer (self, row, move->pending);
         busy++;
     }
 }
 
 /*  Gives up the move of an own slot. */
-static void s_abort (gossip_t *self, const slot_t *row, effects_t *effects)
+static void s_abort (gossip_t *self, const slot_t *row)
 {
     assert (row->owner == self->node && row->pending != 0);
-    s_publish (self, row, row->pending, "aborted", effects);
+    s_publish (self, row, row->pending, "aborted");
     s_write (self, row, self->node, 0);
 }
 
@@ -269,14 +267,14 @@ static void s_note_answer (const gossip_t *self, proposal_t *proposal, bool decl
     proposal->due_us = self->now_us + DECLINED_US;
 }
 
-void transfers_answered (gossip_t *self, const message_t *message, effects_t *effects)
+void transfers_answered (gossip_t *self, const message_t *message)
 {
     const offer_reply_t *reply = &message->offer_reply;
     const slot_t *row = s_row (self, reply->id, reply->version);
     proposal_t *proposal = s_find (&self->transfers, reply->id);
     switch (s_judge_reply (self, message, row, proposal)) {
     case OFFER_STALE: break;
-    case OFFER_WITHDRAWN: s_abort (self, row, effects); break;
+    case OFFER_WITHDRAWN: s_abort (self, row); break;
     case OFFER_DECLINED: s_note_answer (self, proposal, true); break;
     case OFFER_OVERTAKEN: s_note_answer (self, proposal, false); break;
     case OFFER_ACCEPTED:
@@ -286,14 +284,14 @@ void transfers_answered (gossip_t *self, const message_t *message, effects_t *ef
     }
 }
 
-void transfers_done (gossip_t *self, const message_t *message, effects_t *effects)
+void transfers_done (gossip_t *self, const message_t *message)
 {
     const transfer_done_t *done = &message->transfer_done;
     const slot_t *row = s_row (self, done->id, done->version);
     if (row == NULL || row->owner != self->node || row->pending != message->from.node ||
         !slot_is_whole (row))
         return;
-    s_publish (self, row, row->pending, "retire", effects);
+    s_publish (self, row, row->pending, "retire");
     s_write (self, row, row->pending, 0);
     /* Each row wakes all nodes for a flush. Two such waves delay clients less if apart. */
     if (backpressure_is_on (&self->backpressure) && self->transfers.offer_us <= self->now_us)
@@ -377,7 +375,7 @@ static const char *s_objection (const gossip_t *self, slot_id_t id)
 }
 
 static void s_reply (gossip_t *self, uint64_t node, slot_id_t id, uint64_t version,
-                     const char *objection, effects_t *effects)
+                     const char *objection)
 {
     message_t *message = message_new (MESSAGE_offer_reply);
     offer_reply_t *reply = &message->offer_reply;
@@ -386,10 +384,10 @@ static void s_reply (gossip_t *self, uint64_t node, slot_id_t id, uint64_t versi
     reply->accepted = objection == NULL;
     if (objection != NULL)
         reply->message = bytes_copy (objection, strlen (objection));
-    gossip_send (self, node, bytes_view (NULL, 0), &message, effects);
+    gossip_send (self, node, bytes_view (NULL, 0), &message);
 }
 
-void transfers_offered (gossip_t *self, const message_t *message, effects_t *effects)
+void transfers_offered (gossip_t *self, const message_t *message)
 {
     const offer_t *offer = &message->offer;
     const slot_t *row = s_row (self, offer->id, offer->version);
@@ -400,7 +398,7 @@ void transfers_offered (gossip_t *self, const message_t *message, effects_t *eff
         objection = s_objection (self, offer->id);
     if (objection == NULL && !s_promise (self, offer->id))
         objection = "it is already receiving too many slots";
-    s_reply (self, message->from.node, offer->id, offer->version, objection, effects);
+    s_reply (self, message->from.node, offer->id, offer->version, objection);
 }
 
 /*  Drops the notes of complete copies whose slot has a newer row in effect. */
@@ -417,7 +415,7 @@ static void s_prune_merged (gossip_t *self)
     transfers->merged_count = kept;
 }
 
-void transfers_merged (gossip_t *self, const slot_rebuilt_t *merged, effects_t *effects)
+void transfers_merged (gossip_t *self, const slot_rebuilt_t *merged)
 {
     transfers_t *transfers = &self->transfers;
     const slot_t *row = s_row (self, merged->id, merged->version);
@@ -433,13 +431,12 @@ void transfers_merged (gossip_t *self, const slot_rebuilt_t *merged, effects_t *
     message_t *message = message_new (MESSAGE_transfer_done);
     message->transfer_done.id = merged->id;
     message->transfer_done.version = merged->version;
-    gossip_send (self, row->owner, bytes_view (NULL, 0), &message, effects);
+    gossip_send (self, row->owner, bytes_view (NULL, 0), &message);
 }
 
 /* ---- moves under way ---- */
 
-void transfers_persisted (gossip_t *self, const slot_list_t *rows, const slot_t *before,
-                          effects_t *effects)
+void transfers_persisted (gossip_t *self, const slot_list_t *rows, const slot_t *before)
 {
     push_t *pushes = memory_new (rows->count, sizeof *pushes);
     size_t count = 0;
@@ -449,19 +446,19 @@ void transfers_persisted (gossip_t *self, const slot_list_t *rows, const slot_t 
         if (before[i].owner != self->node || other == 0 || other == self->node)
             continue;
         if (row->pending != 0)
-            s_publish (self, row, other, "dual", effects);
+            s_publish (self, row, other, "dual");
         else if (!s_may_hold (self, self->node) && !self->transfers.wanted) {
             self->transfers.extra_stats = HASTY_STATS;
             self->transfers.extra_stats_us = self->now_us + HASTE_US;
         }
         pushes[count++] = (push_t){.node = other, .partition = row->partition};
     }
-    push_partitions (self, pushes, count, effects);
+    push_partitions (self, pushes, count);
     free (pushes);
 }
 
 /*  Gives up a move from or to this node if it cannot go on. */
-static void s_look_at (gossip_t *self, const slot_t *row, effects_t *effects)
+static void s_look_at (gossip_t *self, const slot_t *row)
 {
     assert (row->pending != 0);
     slot_id_t id = s_id (row);
@@ -469,16 +466,16 @@ static void s_look_at (gossip_t *self, const slot_t *row, effects_t *effects)
         return;
     if (row->owner == self->node) {
         if (!s_may_move (self, row, row->pending) || !s_reachable (self, row->pending))
-            s_abort (self, row, effects);
+            s_abort (self, row);
     } else if (row->pending == self->node) {
         const char *objection = s_objection (self, id);
         if (objection != NULL)
-            s_reply (self, row->owner, id, row->version, objection, effects);
+            s_reply (self, row->owner, id, row->version, objection);
     }
 }
 
 /*  Looks at each moving slot, and counts the own slots. A ring without moves is walked once. */
-static void s_look_at_all (gossip_t *self, effects_t *effects)
+static void s_look_at_all (gossip_t *self)
 {
     const identity_t *identity = &self->table.identity;
     if (self->transfers.still_sequence == self->announce.sequence && self->announce.sequence != 0)
@@ -492,21 +489,21 @@ static void s_look_at_all (gossip_t *self, effects_t *effects)
             if (row->pending == 0)
                 continue;
             self->transfers.still_sequence = 0;
-            s_look_at (self, row, effects);
+            s_look_at (self, row);
         }
 }
 
-void transfers_pause (gossip_t *self, bool paused, effects_t *effects)
+void transfers_pause (gossip_t *self, bool paused)
 {
     bool begins = paused && !self->transfers.paused;
     self->transfers.paused = paused;
     if (begins && gossip_cluster (self) != 0)
-        s_look_at_all (self, effects);
+        s_look_at_all (self);
 }
 
-void transfers_beat (gossip_t *self, effects_t *effects)
+void transfers_beat (gossip_t *self)
 {
-    s_look_at_all (self, effects);
+    s_look_at_all (self);
     s_prune_merged (self);
 }
 
@@ -556,12 +553,12 @@ void transfers_store_stats (gossip_t *self, uint64_t bytes)
 }
 
 /*  Sends a digest to a member that stays, so that it shows its table. */
-static void s_ask_heir (gossip_t *self, effects_t *effects)
+static void s_ask_heir (gossip_t *self)
 {
     for (size_t i = 0; i < self->detector.count; i++) {
         const watched_peer_t *peer = &self->detector.items[i];
         if (peer->reachable && s_may_hold (self, peer->node)) {
-            push_digest (self, peer->node, bytes_view (NULL, 0), false, effects);
+            push_digest (self, peer->node, bytes_view (NULL, 0), false);
             return;
         }
     }
@@ -574,13 +571,13 @@ uint64_t transfers_wake (const gossip_t *self)
     return hastens ? self->transfers.extra_stats_us : UINT64_MAX;
 }
 
-void transfers_tick (gossip_t *self, effects_t *effects)
+void transfers_tick (gossip_t *self)
 {
     if (self->now_us < transfers_wake (self))
         return;
     self->transfers.extra_stats--;
     self->transfers.extra_stats_us = self->now_us + HASTE_US;
     if (self->transfers.empty_stats > 0 && !s_handed_on (self))
-        s_ask_heir (self, effects);
-    gossip_ask_stats (self, effects);
+        s_ask_heir (self);
+    gossip_ask_stats (self);
 }

@@ -74,30 +74,28 @@ void transfers_clear (transfers_t *self);
 void transfers_disturb (gossip_t *self);
 /*  An operator pauses transfers here, or resumes them. A pause gives up the moves of own slots;
  *  they are offered again later. */
-void transfers_pause (gossip_t *self, bool paused, effects_t *effects);
+void transfers_pause (gossip_t *self, bool paused);
 /*  Offers some of the slots that should move (placement_t's `moves`). `moving` of them are on their
  *  way. */
-void transfers_consider (gossip_t *self, const slot_list_t *moves, size_t moving,
-                         effects_t *effects);
+void transfers_consider (gossip_t *self, const slot_list_t *moves, size_t moving);
 /*  Messages of the other node of a move. */
-void transfers_offered (gossip_t *self, const message_t *message, effects_t *effects);
-void transfers_answered (gossip_t *self, const message_t *message, effects_t *effects);
-void transfers_done (gossip_t *self, const message_t *message, effects_t *effects);
+void transfers_offered (gossip_t *self, const message_t *message);
+void transfers_answered (gossip_t *self, const message_t *message);
+void transfers_done (gossip_t *self, const message_t *message);
 /*  Anti-entropy here has all of a slot that moves to this node. */
-void transfers_merged (gossip_t *self, const slot_rebuilt_t *merged, effects_t *effects);
+void transfers_merged (gossip_t *self, const slot_rebuilt_t *merged);
 /*  Own rows are in effect: the nodes that they name get them at once. `before` are the former
  *  rows. */
-void transfers_persisted (gossip_t *self, const slot_list_t *rows, const slot_t *before,
-                          effects_t *effects);
+void transfers_persisted (gossip_t *self, const slot_list_t *rows, const slot_t *before);
 /*  Each second: gives up moves that cannot go on. */
-void transfers_beat (gossip_t *self, effects_t *effects);
+void transfers_beat (gossip_t *self);
 
 /*  The replica has reported its records and their bytes. A leaving node without any ends its
  *  membership. */
 void transfers_store_stats (gossip_t *self, uint64_t bytes);
 /*  After its last slot, a leaving node needs several store_stats and one member's digest. This asks
  *  for them ten times a second. transfers_wake tells when it is due; UINT64_MAX: never. */
-void transfers_tick (gossip_t *self, effects_t *effects);
+void transfers_tick (gossip_t *self);
 uint64_t transfers_wake (const gossip_t *self);
 
 /*  Whether this process has reported that it has all of the slot as of that version. */

@@ -107,7 +107,7 @@ static void s_save (gossip_t *self)
 /* ---- other members ---- */
 
 /*  Sends a question, or else all times. */
-static void s_send (const gossip_t *self, uint64_t node, token_uses_t said, effects_t *effects)
+static void s_send (gossip_t *self, uint64_t node, token_uses_t said)
 {
     const last_use_t *own = &self->last_use;
     message_t *message = message_new (MESSAGE_token_uses);
@@ -119,7 +119,7 @@ static void s_send (const gossip_t *self, uint64_t node, token_uses_t said, effe
             (token_use_t){.key = bytes_copy (own->items[i].key, CERTIFICATE_KEY_CHARS),
                           .used_ms = own->items[i].used_ms};
     message->token_uses = said;
-    effects_send (effects, (address_t){.node = node, .role = ROLE_GOSSIP}, &message);
+    effects_send (EFFECTS (self), (address_t){.node = node, .role = ROLE_GOSSIP}, &message);
 }
 
 bool last_use_has_answered (const gossip_t *self, uint64_t node)
@@ -130,7 +130,7 @@ bool last_use_has_answered (const gossip_t *self, uint64_t node)
     return false;
 }
 
-void last_use_take (gossip_t *self, const message_t *message, effects_t *effects)
+void last_use_take (gossip_t *self, const message_t *message)
 {
     const token_uses_t *said = &message->token_uses;
     node_id_list_t *answered = &self->last_use.answered;
@@ -138,7 +138,7 @@ void last_use_take (gossip_t *self, const message_t *message, effects_t *effects
     for (size_t i = 0; i < said->uses.count; i++)
         s_merge (self, said->uses.items[i].key, said->uses.items[i].used_ms, false);
     if (said->asks != 0)
-        s_send (self, node, (token_uses_t){.answers = said->asks}, effects);
+        s_send (self, node, (token_uses_t){.answers = said->asks});
     if (said->answers == 0 || said->answers != self->last_use.question ||
         last_use_has_answered (self, node))
         return;
@@ -146,36 +146,36 @@ void last_use_take (gossip_t *self, const message_t *message, effects_t *effects
     answered->items[answered->count++].node = node;
 }
 
-static void s_repeat (const gossip_t *self, effects_t *effects)
+static void s_repeat (gossip_t *self)
 {
     for (size_t i = 0; i < self->detector.count; i++) {
         const watched_peer_t *peer = &self->detector.items[i];
         if (peer->reachable && !last_use_has_answered (self, peer->node))
-            s_send (self, peer->node, (token_uses_t){.asks = self->last_use.question}, effects);
+            s_send (self, peer->node, (token_uses_t){.asks = self->last_use.question});
     }
 }
 
-void last_use_ask (gossip_t *self, effects_t *effects)
+void last_use_ask (gossip_t *self)
 {
     free (self->last_use.answered.items);
     self->last_use.answered = (node_id_list_t){0};
     self->last_use.question++;
-    s_repeat (self, effects);
+    s_repeat (self);
 }
 
-void last_use_beat (gossip_t *self, bool asks, effects_t *effects)
+void last_use_beat (gossip_t *self, bool asks)
 {
     last_use_t *own = &self->last_use;
     s_save (self);
     if (asks)
-        s_repeat (self, effects);
+        s_repeat (self);
     if (!own->fresh || self->now_us < own->tell_us || self->detector.count == 0)
         return;
     const watched_peer_t *peer =
         &self->detector.items[rng_below (&self->rng, self->detector.count)];
     if (!peer->reachable)
         return;
-    s_send (self, peer->node, (token_uses_t){.asks = 0}, effects);
+    s_send (self, peer->node, (token_uses_t){.asks = 0});
     own->fresh = false;
     own->tell_us = self->now_us + TELL_US;
 }

@@ -34,12 +34,12 @@ void last_use_clear (gossip_t *self);
 /*  Takes the rows that were read at the start. Call it after user_sync_loaded. */
 void last_use_loaded (gossip_t *self, const user_row_list_t *stored);
 /*  Takes a `token_uses` of a member, or of the coordinator here. */
-void last_use_take (gossip_t *self, const message_t *message, effects_t *effects);
+void last_use_take (gossip_t *self, const message_t *message);
 /*  Call each second. With `asks`, the question is repeated to members that have not answered. */
-void last_use_beat (gossip_t *self, bool asks, effects_t *effects);
+void last_use_beat (gossip_t *self, bool asks);
 
 /*  Asks all reachable members for their times. */
-void last_use_ask (gossip_t *self, effects_t *effects);
+void last_use_ask (gossip_t *self);
 bool last_use_has_answered (const gossip_t *self, uint64_t node);
 /*  Returns the token's last use in ms since 1970, or 0 if none is known. */
 uint64_t last_use_find (const gossip_t *self, bytes_t key);

@@ -13,7 +13,7 @@ static bool s_has_switched (const gossip_t *self, const hello_t *hello, bytes_t 
     return self->users.switched || (member != NULL && bytes_equal (member->public_key, new_key));
 }
 
-void secret_notice_greeted (const gossip_t *self, const hello_t *hello, effects_t *effects)
+void secret_notice_greeted (gossip_t *self, const hello_t *hello)
 {
     const keyring_t *keyring = &self->users.keyring;
     uint8_t key[LIMIT_PUBLIC_KEY_BYTES] = {0};
@@ -25,23 +25,23 @@ void secret_notice_greeted (const gossip_t *self, const hello_t *hello, effects_
     message_t *message = message_new (MESSAGE_secret_finished);
     message->secret_finished.proof = (user_row_t){.kind = USER_STAGE, .serial = KEYS_FINISHED};
     user_row_sign (&message->secret_finished.proof, keyring->row_key);
-    effects_send_back (effects, hello->gossip, &message);
+    effects_send_back (EFFECTS (self), hello->gossip, &message);
 }
 
-void secret_notice_take (gossip_t *self, const user_row_t *proof, effects_t *effects)
+void secret_notice_take (gossip_t *self, const user_row_t *proof)
 {
     const keyring_t *keyring = &self->users.keyring;
     if (keyring->stage != KEYS_OFFERED || proof->kind != USER_STAGE ||
         proof->serial != KEYS_FINISHED || !user_row_is_signed (proof, keyring->row_key))
         return;
-    effects_log (effects, LEVEL_WARNING,
+    effects_log (EFFECTS (self), LEVEL_WARNING,
                  "the cluster has finished the change of its secret, but this node had gone back "
                  "to the first line; it serves only the new secret from now on. Delete that line");
     user_sync_write (self, secret_change_row (keyring, KEYS_FINISHED));
     user_sync_advance (self, KEYS_FINISHED);
 }
 
-void secret_notice_beat (const gossip_t *self, effects_t *effects)
+void secret_notice_beat (gossip_t *self)
 {
     size_t count = self->users.keyring.stage == KEYS_OFFERED ? self->detector.count : 0;
     for (size_t i = 0; i < count; i++) {
@@ -49,7 +49,7 @@ void secret_notice_beat (const gossip_t *self, effects_t *effects)
             &self->detector.items[(self->now_us / GOSSIP_SECOND_US + i) % count];
         const member_t *member = cluster_state_member (&self->table, peer->node);
         if (member != NULL && !peer->reachable) {
-            hello_greet (self, member->gossip, effects);
+            hello_greet (self, member->gossip);
             return;
         }
     }

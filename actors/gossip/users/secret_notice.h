@@ -18,9 +18,9 @@
 typedef struct gossip gossip_t;
 
 /*  Answers a greeting, if its sender has gone back to the former keys. */
-void secret_notice_greeted (const gossip_t *self, const hello_t *hello, effects_t *effects);
-void secret_notice_take (gossip_t *self, const user_row_t *proof, effects_t *effects);
+void secret_notice_greeted (gossip_t *self, const hello_t *hello);
+void secret_notice_take (gossip_t *self, const user_row_t *proof);
 /*  Call each second. While the new keys are only offered, greets a member that does not answer. */
-void secret_notice_beat (const gossip_t *self, effects_t *effects);
+void secret_notice_beat (gossip_t *self);
 
 #endif

@@ -21,7 +21,7 @@ static bool s_asks (const request_t *request, const char *action)
 }
 
 /*  Sends the reply to the coordinator, and clears it. */
-static void s_reply (uint64_t request, user_reply_t *reply, effects_t *effects)
+static void s_reply (gossip_t *self, uint64_t request, user_reply_t *reply)
 {
     message_t *message = message_new (MESSAGE_admin_reply);
     buffer_t buffer;
@@ -30,7 +30,7 @@ static void s_reply (uint64_t request, user_reply_t *reply, effects_t *effects)
     codec_clear (&user_reply_schema, reply);
     message->admin_reply =
         (admin_reply_t){.request = request, .status = STATUS_OK, .users = buffer_take (&buffer)};
-    effects_send_here (effects, ROLE_COORDINATOR, &message);
+    effects_send_here (EFFECTS (self), ROLE_COORDINATOR, &message);
 }
 
 /*  Orders the tokens of a user by age. Its placeholder comes first. */
@@ -213,22 +213,22 @@ static const char *s_issue (gossip_t *self, const request_t *request)
     return NULL;
 }
 
-static const char *s_import (gossip_t *self, const request_t *request, effects_t *effects)
+static const char *s_import (gossip_t *self, const request_t *request)
 {
     user_rows_t record;
     if (codec_decode (&user_rows_schema, request->object, &record, NULL) != 0)
         return "object: it is missing or damaged; send it as the action `export` has returned it";
     user_sync_restore (self, &record.rows);
     codec_clear (&user_rows_schema, &record);
-    effects_log (effects, LEVEL_NOTICE, "an operator has restored users from a backup");
-    user_sync_spread (self, effects);
+    effects_log (EFFECTS (self), LEVEL_NOTICE, "an operator has restored users from a backup");
+    user_sync_spread (self);
     return NULL;
 }
 
-static const char *s_change_user (gossip_t *self, const request_t *request, effects_t *effects)
+static const char *s_change_user (gossip_t *self, const request_t *request)
 {
     if (s_asks (request, "import"))
-        return s_import (self, request, effects);
+        return s_import (self, request);
     if (HAS (request, request, object))
         return "object: only `import` takes it";
     bool issues = s_asks (request, "add") || s_asks (request, "rotate");
@@ -246,9 +246,9 @@ static const char *s_change_user (gossip_t *self, const request_t *request, effe
                : s_remove (self, request->admin.name, s_asks (request, "remove_old"));
     if (refusal != NULL)
         return refusal;
-    effects_log (effects, LEVEL_NOTICE, "an operator has changed the user %.*s: %.*s",
+    effects_log (EFFECTS (self), LEVEL_NOTICE, "an operator has changed the user %.*s: %.*s",
                  HELLO_TEXT (request->admin.name), HELLO_TEXT (request->admin.action));
-    user_sync_spread (self, effects);
+    user_sync_spread (self);
     return NULL;
 }
 
@@ -301,8 +301,7 @@ static const char *s_change_stage (gossip_t *self, const request_t *request)
 
 /* ---- requests ---- */
 
-static void s_take (gossip_t *self, const admin_t *admin, const request_t *request,
-                    effects_t *effects)
+static void s_take (gossip_t *self, const admin_t *admin, const request_t *request)
 {
     user_admin_t *own = &self->user_admin;
     bool user = admin->op == OP_USER, lists = user && s_asks (request, "list");
@@ -310,15 +309,15 @@ static void s_take (gossip_t *self, const admin_t *admin, const request_t *reque
     if (user && s_asks (request, "export")) {
         user_reply_t reply = {0};
         GIVE (user_reply, &reply, object, user_rows_encode (self->users.table.rows));
-        s_reply (admin->request, &reply, effects);
+        s_reply (self, admin->request, &reply);
         return;
     }
     if (lists)
-        last_use_ask (self, effects);
+        last_use_ask (self);
     else
-        refusal = user ? s_change_user (self, request, effects) : s_change_stage (self, request);
+        refusal = user ? s_change_user (self, request) : s_change_stage (self, request);
     if (refusal != NULL) {
-        admin_reply (admin->request, STATUS_BAD_REQUEST, refusal, effects);
+        admin_reply (self, admin->request, STATUS_BAD_REQUEST, refusal);
         return;
     }
     own->waiting[own->count].request = admin->request;
@@ -327,26 +326,24 @@ static void s_take (gossip_t *self, const admin_t *admin, const request_t *reque
         user ? self->now_us + (uint64_t) admin->patience_ms * 1000 * 3 / 4 : 0;
 }
 
-void user_admin_take (gossip_t *self, const admin_t *admin, effects_t *effects)
+void user_admin_take (gossip_t *self, const admin_t *admin)
 {
     char why[LIMIT_SENTENCE_BYTES];
     request_t request;
     request_decode (admin->frame, &request, why, sizeof why); /* the coordinator has checked it */
     if (self->users.keyring.stage == KEYS_NONE)
-        admin_reply (
-            admin->request, STATUS_BAD_REQUEST,
-            "this node has no secret, so it has no users; security.md says how to secure a cluster",
-            effects);
+        admin_reply (self, admin->request, STATUS_BAD_REQUEST,
+                     "this node has no secret, so it has no users; security.md says how to secure "
+                     "a cluster");
     else if (!self->users.confirmed || gossip_cluster (self) == 0 || gossip_has_left (self))
         admin_reply_for (
-            admin->request, REASON_ASK_ANOTHER,
-            "this node has not compared its users with a member; try again, or ask another",
-            effects);
+            self, admin->request, REASON_ASK_ANOTHER,
+            "this node has not compared its users with a member; try again, or ask another");
     else if (self->user_admin.count == USER_ADMIN_WAITING_COUNT)
-        admin_reply (admin->request, STATUS_OVERLOADED,
-                     "many changes of users are under way; try again", effects);
+        admin_reply (self, admin->request, STATUS_OVERLOADED,
+                     "many changes of users are under way; try again");
     else
-        s_take (self, admin, &request, effects);
+        s_take (self, admin, &request);
     request_clear (&request);
 }
 
@@ -374,7 +371,7 @@ static bool s_awaits_disk (const gossip_t *self, size_t index)
     return !self->user_admin.waiting[index].lists && self->users.unsaved.count > 0;
 }
 
-void user_admin_tick (gossip_t *self, effects_t *effects)
+void user_admin_tick (gossip_t *self)
 {
     user_admin_t *own = &self->user_admin;
     for (size_t i = own->count; i-- > 0;) {
@@ -388,7 +385,7 @@ void user_admin_tick (gossip_t *self, effects_t *effects)
         }
         if (own->waiting[i].lists)
             s_list (self, &reply);
-        s_reply (own->waiting[i].request, &reply, effects);
+        s_reply (self, own->waiting[i].request, &reply);
         own->waiting[i] = own->waiting[--own->count];
     }
 }

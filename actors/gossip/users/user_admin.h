@@ -23,9 +23,9 @@ typedef struct {
     size_t count;
 } user_admin_t;
 
-void user_admin_take (gossip_t *self, const admin_t *admin, effects_t *effects);
+void user_admin_take (gossip_t *self, const admin_t *admin);
 /*  Answers each request whose change all reachable members have, or whose wait has ended. */
-void user_admin_tick (gossip_t *self, effects_t *effects);
+void user_admin_tick (gossip_t *self);
 /*  Returns true if a `list` waits for members. */
 bool user_admin_lists (const gossip_t *self);
 uint64_t user_admin_wake (const gossip_t *self);

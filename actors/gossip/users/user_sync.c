@@ -155,19 +155,19 @@ static bool s_is_on (const gossip_t *self)
     return self->users.keyring.stage != KEYS_NONE && gossip_cluster (self) != 0;
 }
 
-static void s_send (gossip_t *self, uint64_t node, user_rows_t said, effects_t *effects)
+static void s_send (gossip_t *self, uint64_t node, user_rows_t said)
 {
     message_t *message = message_new (MESSAGE_user_rows);
     said.digest = self->users.table.digest;
     said.saved = self->users.unsaved.count == 0;
     said.confirmed = self->users.confirmed;
     codec_copy (&user_rows_schema, &said, &message->user_rows);
-    effects_send (effects, (address_t){.node = node, .role = ROLE_GOSSIP}, &message);
+    effects_send (EFFECTS (self), (address_t){.node = node, .role = ROLE_GOSSIP}, &message);
 }
 
-static void s_push (gossip_t *self, uint64_t node, effects_t *effects)
+static void s_push (gossip_t *self, uint64_t node)
 {
-    s_send (self, node, (user_rows_t){.step = STEP_PUSH, .rows = self->users.table.rows}, effects);
+    s_send (self, node, (user_rows_t){.step = STEP_PUSH, .rows = self->users.table.rows});
 }
 
 bool user_sync_agrees (const gossip_t *self, uint64_t node)
@@ -178,7 +178,7 @@ bool user_sync_agrees (const gossip_t *self, uint64_t node)
     return false;
 }
 
-void user_sync_take (gossip_t *self, const message_t *message, effects_t *effects)
+void user_sync_take (gossip_t *self, const message_t *message)
 {
     user_sync_t *users = &self->users;
     const user_rows_t *said = &message->user_rows;
@@ -191,12 +191,12 @@ void user_sync_take (gossip_t *self, const message_t *message, effects_t *effect
         user_rows_t answer = {.step = STEP_ANSWER, .asker = message->origin.nonce};
         if (!same)
             answer.rows = users->table.rows;
-        s_send (self, node, answer, effects);
+        s_send (self, node, answer);
     }
     if (said->step != STEP_ANSWER || said->asker != self->nonce)
         return;
     if (!same)
-        s_push (self, node, effects);
+        s_push (self, node);
     uint64_t confirm_us = self->now_us + (said->confirmed ? 0 : ANSWERED_US);
     if (confirm_us < users->confirm_us)
         users->confirm_us = confirm_us;
@@ -207,17 +207,17 @@ void user_sync_take (gossip_t *self, const message_t *message, effects_t *effect
     }
 }
 
-void user_sync_spread (gossip_t *self, effects_t *effects)
+void user_sync_spread (gossip_t *self)
 {
     s_forget_agreed (&self->users);
     self->users.pause_us = PAUSE_MIN_US;
     self->users.ask_us = self->now_us + PAUSE_MIN_US;
     for (size_t i = 0; i < self->detector.count; i++)
         if (self->detector.items[i].reachable)
-            s_push (self, self->detector.items[i].node, effects);
+            s_push (self, self->detector.items[i].node);
 }
 
-static void s_ask (gossip_t *self, bool urgent, effects_t *effects)
+static void s_ask (gossip_t *self, bool urgent)
 {
     uint64_t *nodes = memory_new (self->detector.count, sizeof *nodes);
     size_t count = 0;
@@ -233,7 +233,7 @@ static void s_ask (gossip_t *self, bool urgent, effects_t *effects)
         count = 1;
     }
     for (size_t i = 0; i < count; i++)
-        s_send (self, nodes[i], (user_rows_t){.step = STEP_ASK}, effects);
+        s_send (self, nodes[i], (user_rows_t){.step = STEP_ASK});
     free (nodes);
     uint64_t pause_us = PAUSE_MIN_US + (count > 0 ? self->users.pause_us * 3 / 2 : 0);
     self->users.pause_us = urgent && pause_us < GOSSIP_SECOND_US ? pause_us : GOSSIP_SECOND_US;
@@ -260,7 +260,7 @@ static void s_announce (user_sync_t *users, effects_t *effects)
     users->access_due = users->table.revoked = false;
 }
 
-static void s_confirm (gossip_t *self, effects_t *effects)
+static void s_confirm (gossip_t *self)
 {
     user_sync_t *users = &self->users;
     if (users->confirm_us == 0)
@@ -269,19 +269,19 @@ static void s_confirm (gossip_t *self, effects_t *effects)
         return;
     users->confirmed = users->access_due = true;
     if (users->agreed.count == 0 && self->detector.count > 0 && users->table.tokens > 0)
-        effects_log (effects, LEVEL_WARNING,
+        effects_log (EFFECTS (self), LEVEL_WARNING,
                      "no member has confirmed the list of users; a user that was removed meanwhile "
                      "has access here until one answers");
 }
 
-void user_sync_tick (gossip_t *self, bool urgent, effects_t *effects)
+void user_sync_tick (gossip_t *self, bool urgent)
 {
     if (s_is_on (self) && !self->users.confirmed)
-        s_confirm (self, effects);
+        s_confirm (self);
     if (s_is_on (self) && self->now_us >= self->users.ask_us)
-        s_ask (self, urgent || !self->users.confirmed, effects);
+        s_ask (self, urgent || !self->users.confirmed);
     if (self->users.access_due)
-        s_announce (&self->users, effects);
+        s_announce (&self->users, EFFECTS (self));
 }
 
 uint64_t user_sync_wake (const gossip_t *self)

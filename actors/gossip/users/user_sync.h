@@ -46,18 +46,18 @@ void user_sync_persisted (gossip_t *self, const user_row_list_t *saved);
 /*  Puts a later stage of the change into effect. */
 void user_sync_advance (gossip_t *self, key_stage_t stage);
 /*  Takes a `user_rows` of a member. */
-void user_sync_take (gossip_t *self, const message_t *message, effects_t *effects);
+void user_sync_take (gossip_t *self, const message_t *message);
 
 /*  Signs a copy of the row, and adds it. A USER_STAGE row takes effect only when it is on disk. */
 void user_sync_write (gossip_t *self, user_row_t row);
 /*  Adds those rows of a backup that are validly signed, as if a member had sent them. */
 void user_sync_restore (gossip_t *self, const user_row_list_t *rows);
 /*  Sends the table to all reachable members, and notes from now on who has it on disk. */
-void user_sync_spread (gossip_t *self, effects_t *effects);
+void user_sync_spread (gossip_t *self);
 bool user_sync_agrees (const gossip_t *self, uint64_t node);
 
 /*  Does what is due. With `urgent`, each member that does not agree is asked. */
-void user_sync_tick (gossip_t *self, bool urgent, effects_t *effects);
+void user_sync_tick (gossip_t *self, bool urgent);
 uint64_t user_sync_wake (const gossip_t *self);
 
 #endif

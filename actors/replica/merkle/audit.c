@@ -9,7 +9,7 @@
 
 #define PROGRESS_US 10000000u
 
-int audit_begin (replica_t *self, effects_t *effects)
+int audit_begin (replica_t *self)
 {
     records_t *records = &self->records;
     self->audit.begun = true;
@@ -17,7 +17,8 @@ int audit_begin (replica_t *self, effects_t *effects)
         return STORE_OK;
     int rc = summary_open (&self->summary, records, self->settings.summary_bytes);
     if (records->counted)
-        effects_log (effects, LEVEL_INFO, "the folder's summary has %llu keys and %llu tombstones",
+        effects_log (EFFECTS (self), LEVEL_INFO,
+                     "the folder's summary has %llu keys and %llu tombstones",
                      (unsigned long long) records->keys, (unsigned long long) records->tombstones);
     return rc;
 }
@@ -28,19 +29,19 @@ uint64_t audit_due_us (const replica_t *self)
 }
 
 /*  A slice of the census. One that ends with its first slice is not worth a line. */
-static int s_count (replica_t *self, effects_t *effects)
+static int s_count (replica_t *self)
 {
     const records_t *records = &self->records;
     uint64_t *told_us = &self->audit.logged_us;
     int rc = census_walk (&self->records);
     if (records->counted && *told_us != 0)
-        effects_log (effects, LEVEL_NOTICE, "counted %llu keys in %llu s",
+        effects_log (EFFECTS (self), LEVEL_NOTICE, "counted %llu keys in %llu s",
                      (unsigned long long) records->keys,
                      (unsigned long long) ((self->now_us - self->started_us) / 1000000));
     if (records->counted || records->keys + records->tombstones == 0 ||
         (*told_us != 0 && self->now_us - *told_us < PROGRESS_US))
         return rc;
-    effects_log (effects, LEVEL_NOTICE,
+    effects_log (EFFECTS (self), LEVEL_NOTICE,
                  "counting the keys, because the folder has no summary of them: %u %% done; other "
                  "nodes cannot repair from this one until that is finished",
                  census_percent (records));
@@ -48,14 +49,14 @@ static int s_count (replica_t *self, effects_t *effects)
     return rc;
 }
 
-static int s_check (replica_t *self, effects_t *effects)
+static int s_check (replica_t *self)
 {
     if (self->records.walked)
         return STORE_OK;
     int rc = census_walk (&self->records);
     uint32_t wrong = self->records.recount.wrong;
     if (self->records.walked && wrong > 0)
-        effects_log (effects, LEVEL_WARNING,
+        effects_log (EFFECTS (self), LEVEL_WARNING,
                      "the saved key counts and checksums differed from the records in %u "
                      "partition%s, and were corrected; "
                      "if this happens again, check the disk and the memory",
@@ -63,7 +64,7 @@ static int s_check (replica_t *self, effects_t *effects)
     return rc;
 }
 
-static void s_end_scrub (replica_t *self, effects_t *effects)
+static void s_end_scrub (replica_t *self)
 {
     audit_t *audit = &self->audit;
     const store_scrub_t *scrub = &audit->scrub;
@@ -77,16 +78,16 @@ static void s_end_scrub (replica_t *self, effects_t *effects)
         text, sizeof text,
         "the scrub has mended %llu damaged page%s from memory; nothing is lost, but check the disk",
         (unsigned long long) scrub->mended, scrub->mended == 1 ? "" : "s");
-    disk_space_announce (self, LEVEL_WARNING, "scrub", text, scrub->wall_ms, effects);
+    disk_space_announce (self, LEVEL_WARNING, "scrub", text, scrub->wall_ms);
 }
 
-int audit_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
+int audit_walk (replica_t *self, uint64_t wall_ms)
 {
     audit_t *audit = &self->audit;
     if (audit->scrub.ended)
         audit->scrub = (store_scrub_t){0};
     audit->scrub.wall_ms = wall_ms;
-    int rc = self->records.counted ? s_check (self, effects) : s_count (self, effects);
+    int rc = self->records.counted ? s_check (self) : s_count (self);
     if (rc == STORE_OK && self->records.walked)
         rc = store_scrub (self->store, &audit->scrub);
     if (self->records.counted) {
@@ -96,11 +97,11 @@ int audit_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
         audit->due_us = self->budget.ready_us[ACCOUNT_SCRUB];
     }
     if (audit->scrub.ended)
-        s_end_scrub (self, effects);
+        s_end_scrub (self);
     return rc;
 }
 
-void audit_delegated (replica_t *self, const message_t *message, effects_t *effects)
+void audit_delegated (replica_t *self, const message_t *message)
 {
     static const char unasked[] =
         "no scrub was requested since this node started or salvaged its store";
@@ -122,5 +123,5 @@ void audit_delegated (replica_t *self, const message_t *message, effects_t *effe
         reply->status = STATUS_BAD_REQUEST;
         reply->message = bytes_copy (unasked, strlen (unasked));
     }
-    effects_send (effects, message->from, &answer);
+    effects_send (EFFECTS (self), message->from, &answer);
 }

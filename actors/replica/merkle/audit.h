@@ -12,11 +12,11 @@
 #include "actors/replica/replica_state.h"
 
 /*  Reads the summary, before all other work. STORE_OK or STORE_FAILED. */
-int audit_begin (replica_t *self, effects_t *effects);
+int audit_begin (replica_t *self);
 /*  These two run the census or the scrub as a job (background_jobs.h). */
 uint64_t audit_due_us (const replica_t *self);
-int audit_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
+int audit_walk (replica_t *self, uint64_t wall_ms);
 /*  Answers the op `scrub` with the progress. Without `watch`, it first starts a scrub. */
-void audit_delegated (replica_t *self, const message_t *message, effects_t *effects);
+void audit_delegated (replica_t *self, const message_t *message);
 
 #endif

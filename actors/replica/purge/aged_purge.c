@@ -30,8 +30,7 @@ static int s_judge (replica_t *self, const purge_task_t *task, uint8_t *verdict)
     return STORE_OK;
 }
 
-static int s_confirm (replica_t *self, purge_task_t *task, int slot, uint8_t *verdict,
-                      effects_t *effects)
+static int s_confirm (replica_t *self, purge_task_t *task, int slot, uint8_t *verdict)
 {
     bool clear = aging_key_is_quiet (self, task->place);
     *verdict = PURGE_LATER;
@@ -39,16 +38,15 @@ static int s_confirm (replica_t *self, purge_task_t *task, int slot, uint8_t *ve
     if (rc != STORE_OK || !clear)
         return rc;
     rc = slot < 0 ? STORE_ABSENT
-                  : reads_load (self, task->place, (uint8_t) slot, false, &task->record, effects);
+                  : reads_load (self, task->place, (uint8_t) slot, false, &task->record);
     if (rc == STORE_ABSENT)
         *verdict = PURGE_AGREED;
     return rc == STORE_OK ? s_judge (self, task, verdict) : rc == STORE_FAILED ? rc : STORE_OK;
 }
 
-static int s_drop (replica_t *self, purge_task_t *task, int slot, uint8_t *verdict,
-                   effects_t *effects)
+static int s_drop (replica_t *self, purge_task_t *task, int slot, uint8_t *verdict)
 {
-    int rc = reads_load (self, task->place, (uint8_t) slot, false, &task->record, effects);
+    int rc = reads_load (self, task->place, (uint8_t) slot, false, &task->record);
     bool same = rc == STORE_OK && task->record.hash == task->entry->hash;
     self->tombstones.purged += same;
     *verdict = same || rc == STORE_ABSENT ? PURGE_AGREED : PURGE_LATER;
@@ -63,24 +61,21 @@ static int s_drop (replica_t *self, purge_task_t *task, int slot, uint8_t *verdi
     return rc;
 }
 
-static int s_defer (replica_t *self, purge_task_t *task, int slot, uint8_t *verdict,
-                    effects_t *effects)
+static int s_defer (replica_t *self, purge_task_t *task, int slot, uint8_t *verdict)
 {
     stored_t *record = &task->record;
-    int rc = reads_load (self, task->place, (uint8_t) slot, false, record, effects);
+    int rc = reads_load (self, task->place, (uint8_t) slot, false, record);
     *verdict = PURGE_LATER;
     if (rc == STORE_OK && s_is_brief (record) && record->seen_ms < self->records.slowest_ms)
         return records_defer (&self->records, task->place, record);
     return rc == STORE_FAILED ? rc : STORE_OK;
 }
 
-static int s_take_step (replica_t *self, purge_task_t *task, int slot, uint8_t *verdict,
-                        effects_t *effects)
+static int s_take_step (replica_t *self, purge_task_t *task, int slot, uint8_t *verdict)
 {
     if (task->purge->step == PURGE_CONFIRM)
-        return s_confirm (self, task, slot, verdict, effects);
-    return (task->purge->step == PURGE_DROP ? s_drop : s_defer) (self, task, slot, verdict,
-                                                                 effects);
+        return s_confirm (self, task, slot, verdict);
+    return (task->purge->step == PURGE_DROP ? s_drop : s_defer) (self, task, slot, verdict);
 }
 
 /*  Probes what the step reads of a key. */
@@ -93,8 +88,7 @@ static bool s_is_cold (replica_t *self, const purge_t *purge, place_t place)
 
 /*  Takes the step for the keys before `end`. A probe right before a read saves that read its
  *  search. After a miss, all other keys are probed, so that their reads overlap. */
-static int s_take_steps (replica_t *self, task_t *task, size_t end, uint64_t wall_ms,
-                         effects_t *effects)
+static int s_take_steps (replica_t *self, task_t *task, size_t end, uint64_t wall_ms)
 {
     const purge_t *purge = &task->message->purge;
     int slot = ring_slot_of (self->ring, purge->partition, ring_self (self->ring));
@@ -110,7 +104,7 @@ static int s_take_steps (replica_t *self, task_t *task, size_t end, uint64_t wal
         if (cold)
             continue;
         uint8_t *verdict = &task->reply->purge_reply.held.data[task->examined++];
-        if (valid && s_take_step (self, &step, slot, verdict, effects) != STORE_OK)
+        if (valid && s_take_step (self, &step, slot, verdict) != STORE_OK)
             return STORE_FAILED;
     }
     return cold ? STORE_COLD : STORE_OK;
@@ -135,7 +129,7 @@ static bool s_has_nothing (const replica_t *self, uint32_t partition)
            aging_partition_is_quiet (self, partition);
 }
 
-static int s_answer (replica_t *self, task_t *task, result_t result, effects_t *effects)
+static int s_answer (replica_t *self, task_t *task, result_t result)
 {
     const message_t *message = task->message;
     task->reply->purge_reply.result = (uint8_t) result;
@@ -144,11 +138,11 @@ static int s_answer (replica_t *self, task_t *task, result_t result, effects_t *
     else if (replica_has_unflushed_rows (self))
         commit_queue_add (&self->flushes, message->from, &task->reply, true);
     else
-        effects_send (effects, message->from, &task->reply);
+        effects_send (EFFECTS (self), message->from, &task->reply);
     return STORE_OK;
 }
 
-int aged_purge_slice (replica_t *self, task_t *task, uint64_t wall_ms, effects_t *effects)
+int aged_purge_slice (replica_t *self, task_t *task, uint64_t wall_ms)
 {
     const purge_t *purge = &task->message->purge;
     size_t count = purge->entries.count;
@@ -158,16 +152,15 @@ int aged_purge_slice (replica_t *self, task_t *task, uint64_t wall_ms, effects_t
         task->reply->purge_reply.held = bytes_own (memory_new (count + 1, 1), count);
     }
     if (!s_may (self, purge))
-        return s_answer (self, task, RESULT_REFUSED, effects);
+        return s_answer (self, task, RESULT_REFUSED);
     if (acceptor_note_purged (self, purge->promise_us) != STORE_OK ||
         aging_save_watermarks (self) != STORE_OK)
         return STORE_FAILED;
     if (count == 0 && !s_has_nothing (self, purge->partition))
-        return s_answer (self, task, RESULT_FOUND, effects);
+        return s_answer (self, task, RESULT_FOUND);
     bool whole = task->tries == PARKING_TRIES || count - task->examined <= BUDGET_PURGE_KEYS;
-    int rc = s_take_steps (self, task, whole ? count : task->examined + BUDGET_PURGE_KEYS, wall_ms,
-                           effects);
+    int rc = s_take_steps (self, task, whole ? count : task->examined + BUDGET_PURGE_KEYS, wall_ms);
     if (rc != STORE_OK)
         return rc;
-    return whole ? s_answer (self, task, RESULT_STORED, effects) : BACKLOG_AGAIN;
+    return whole ? s_answer (self, task, RESULT_STORED) : BACKLOG_AGAIN;
 }

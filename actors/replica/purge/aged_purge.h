@@ -19,6 +19,6 @@
 
 /*  Takes the step for the next few keys of the task's `purge`, and answers after the last one.
  *  STORE_OK, BACKLOG_AGAIN, STORE_COLD or STORE_FAILED. */
-int aged_purge_slice (replica_t *self, task_t *task, uint64_t wall_ms, effects_t *effects);
+int aged_purge_slice (replica_t *self, task_t *task, uint64_t wall_ms);
 
 #endif

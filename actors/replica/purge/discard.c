@@ -5,7 +5,7 @@
 #include "aging.h"
 #include "actors/replica/merkle/census.h"
 
-int discard_list (replica_t *self, const message_t *message, effects_t *effects)
+int discard_list (replica_t *self, const message_t *message)
 {
     message_t *answer = message_new (MESSAGE_list_orphans_reply);
     list_orphans_reply_t *reply = &answer->list_orphans_reply;
@@ -29,12 +29,12 @@ int discard_list (replica_t *self, const message_t *message, effects_t *effects)
     }
     reply->next = partition < partitions ? partition : 0;
     if (rc == STORE_OK)
-        effects_send (effects, message->from, &answer);
+        effects_send (EFFECTS (self), message->from, &answer);
     message_destroy (&answer);
     return rc;
 }
 
-int discard_partition (replica_t *self, const message_t *message, effects_t *effects)
+int discard_partition (replica_t *self, const message_t *message)
 {
     discard_reply_t result = {.request = message->discard.request, .done = true};
     uint32_t partition = message->discard.partition;
@@ -51,6 +51,6 @@ int discard_partition (replica_t *self, const message_t *message, effects_t *eff
     }
     message_t *reply = message_new (MESSAGE_discard_reply);
     reply->discard_reply = result;
-    effects_send (effects, message->from, &reply);
+    effects_send (EFFECTS (self), message->from, &reply);
     return STORE_OK;
 }

@@ -9,7 +9,7 @@
 
 /*  These answer list_orphans and discard from this node's anti-entropy. They return STORE_OK, or
  *  STORE_COLD or STORE_FAILED without an answer. */
-int discard_list (replica_t *self, const message_t *message, effects_t *effects);
-int discard_partition (replica_t *self, const message_t *message, effects_t *effects);
+int discard_list (replica_t *self, const message_t *message);
+int discard_partition (replica_t *self, const message_t *message);
 
 #endif

@@ -11,7 +11,6 @@
 typedef struct {
     replica_t *replica;
     uint64_t wall_ms;
-    effects_t *effects;
 } removal_t;
 
 /*  Writes one record without the values that have ended. Returns as store_afford. */
@@ -22,7 +21,7 @@ static int s_expire (void *argument, place_t place, const stored_t *header)
     replica_t *self = removal->replica;
     stored_t record;
     object_t object, left;
-    int rc = reads_load_own (self, place, &record, removal->effects);
+    int rc = reads_load_own (self, place, &record);
     if (rc != STORE_OK || object_decode (record.object, &object) != 0)
         return rc == STORE_FAILED ? rc : STORE_OK;
     object_expire (&object, self->expiry.until_ms, &left);
@@ -42,9 +41,9 @@ static due_span_t s_span (const expiry_t *expiry)
 }
 
 /*  The next slice of the partition that is being swept. */
-static int s_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
+static int s_walk (replica_t *self, uint64_t wall_ms)
 {
-    removal_t removal = {.replica = self, .wall_ms = wall_ms, .effects = effects};
+    removal_t removal = {.replica = self, .wall_ms = wall_ms};
     sweep_task_t task = {.kind = DUE_ENDS,
                          .span = s_span (&self->expiry),
                          .max = ENDED_COUNT,
@@ -81,13 +80,13 @@ int expiry_end_key (replica_t *self, const purge_task_t *task)
 
 /*  The time up to which values are removed: the slowest clock, rounded down to a period. 0: a clock
  *  is unknown. */
-static uint64_t s_until_ms (replica_t *self, uint64_t wall_ms, effects_t *effects)
+static uint64_t s_until_ms (replica_t *self, uint64_t wall_ms)
 {
     uint64_t period_ms = s_period_ms (self);
     const member_t *slow;
     uint64_t slowest_ms = wall_clocks_slowest_ms (self->ring, wall_ms, self->now_us, &slow);
     if (slowest_ms > 0 && wall_ms - slowest_ms > LIMIT_CLOCK_MS && replica_may_complain (self))
-        effects_log (effects, LEVEL_WARNING,
+        effects_log (EFFECTS (self), LEVEL_WARNING,
                      "the clock of %.*s is %llu minutes behind this node's, so expired values stay "
                      "on disk that much longer: set the clocks (NTP)",
                      (int) slow->name.size, (const char *) slow->name.data,
@@ -137,7 +136,7 @@ static bool s_delays (const replica_t *self, uint64_t node, uint64_t wall_ms)
 }
 
 /*  Notes the first such member, and logs it once. A first shard is preferred: it names its node. */
-static void s_note_awaited (replica_t *self, uint64_t wall_ms, effects_t *effects)
+static void s_note_awaited (replica_t *self, uint64_t wall_ms)
 {
     size_t count;
     const member_t *members = ring_members (self->ring, &count), *away = NULL;
@@ -147,7 +146,7 @@ static void s_note_awaited (replica_t *self, uint64_t wall_ms, effects_t *effect
             s_delays (self, members[i].node, wall_ms))
             away = &members[i];
     if (away != NULL && away->node != self->expiry.awaited)
-        effects_log (effects, LEVEL_WARNING,
+        effects_log (EFFECTS (self), LEVEL_WARNING,
                      "expired values stay on disk while %.*s is down: start it, or `cartwheel "
                      "remove` it if it will never return",
                      (int) away->name.size, (const char *) away->name.data);
@@ -170,16 +169,16 @@ static bool s_begin (replica_t *self)
     return expiry->sweep.walking;
 }
 
-int expiry_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
+int expiry_walk (replica_t *self, uint64_t wall_ms)
 {
     expiry_t *expiry = &self->expiry;
     if (self->now_us - expiry->walked_us >= LOOK_US) /* It has rested, so it is not behind. */
         expiry->served = self->served;
     if (!expiry->sweep.walking) {
-        expiry->until_ms = s_until_ms (self, wall_ms, effects);
+        expiry->until_ms = s_until_ms (self, wall_ms);
         if (!s_begin (self)) {
             expiry->look_us = self->now_us + LOOK_US;
-            s_note_awaited (self, wall_ms, effects);
+            s_note_awaited (self, wall_ms);
             return STORE_OK;
         }
     }
@@ -189,6 +188,6 @@ int expiry_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
     expiry->served = self->served;
     expiry->walked_us = self->now_us;
     while (rc == STORE_OK && slices-- > 0 && (expiry->sweep.walking || s_begin (self)))
-        rc = s_walk (self, wall_ms, effects);
+        rc = s_walk (self, wall_ms);
     return rc == STORE_FULL ? STORE_OK : rc;
 }

@@ -24,6 +24,6 @@ int expiry_end_key (replica_t *self, const purge_task_t *task);
 
 /*  These two run the removal of expired values as a job (background_jobs.h). */
 uint64_t expiry_due_us (const replica_t *self);
-int expiry_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
+int expiry_walk (replica_t *self, uint64_t wall_ms);
 
 #endif

@@ -19,7 +19,7 @@ void folding_follow (replica_t *self);
  *  nearly full (records.h), if they want a fold. A full key refuses increments, so no write would
  *  do that. */
 uint64_t folding_due_us (const replica_t *self);
-int folding_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
+int folding_walk (replica_t *self, uint64_t wall_ms);
 
 /*  Whether a step is due for the key; `entry` then gets all but the key. `wait_ms` gets the time
  *  until the next look at an unchanged key, at most `delete/grace`. */

@@ -177,9 +177,9 @@ uint64_t overdue_due_us (const replica_t *self)
     return self->overdue.running && self->ring != NULL ? 0 : UINT64_MAX;
 }
 
-int overdue_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
+int overdue_walk (replica_t *self, uint64_t wall_ms)
 {
-    (void) wall_ms, (void) effects;
+    (void) wall_ms;
     overdue_t *overdue = &self->overdue;
     due_t *due = &self->records.due;
     if (!s_seek (self)) {

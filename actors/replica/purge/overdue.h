@@ -27,6 +27,6 @@ uint64_t overdue_forecast_s (overdue_sample_t *samples, overdue_sample_t now, ui
 
 /*  These two run a pass as a job (background_jobs.h). */
 uint64_t overdue_due_us (const replica_t *self);
-int overdue_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
+int overdue_walk (replica_t *self, uint64_t wall_ms);
 
 #endif

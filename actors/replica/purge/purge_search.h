@@ -11,6 +11,6 @@
 
 /*  Runs the next slice of the task's list_tombstones, and sends each reply that is complete.
  *  STORE_OK after the last one, BACKLOG_AGAIN, STORE_COLD or STORE_FAILED. */
-int purge_search_slice (replica_t *self, task_t *task, uint64_t wall_ms, effects_t *effects);
+int purge_search_slice (replica_t *self, task_t *task, uint64_t wall_ms);
 
 #endif

@@ -66,11 +66,11 @@ int tombstones_has_no_copy (replica_t *self, place_t place, int slot, bool *clea
 /*  A step for context entries (pruning.h): checks that none of their events can return, or drops
  *  them. `held` gets whether the purge may continue. STORE_OK or STORE_FAILED. */
 static int s_compact_step (replica_t *self, purge_step_t step, place_t place, int slot,
-                           const dot_list_t *idle, bool *held, effects_t *effects)
+                           const dot_list_t *idle, bool *held)
 {
     stored_t record;
     object_t object;
-    int rc = reads_load (self, place, (uint8_t) slot, false, &record, effects);
+    int rc = reads_load (self, place, (uint8_t) slot, false, &record);
     if (rc != STORE_OK || object_decode (record.object, &object) != 0)
         return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
     *held = true;
@@ -89,8 +89,7 @@ static int s_compact_step (replica_t *self, purge_step_t step, place_t place, in
 
 /*  A step for a fold. The owners compare the key at CLEAR too, because a hint may have reached one
  *  of them meanwhile. Returns as s_compact_step. */
-static int s_fold_step (replica_t *self, purge_task_t *task, int slot, bool *held,
-                        effects_t *effects)
+static int s_fold_step (replica_t *self, purge_task_t *task, int slot, bool *held)
 {
     if (task->purge->step == PURGE_CLEAR) {
         int rc = tombstones_has_no_copy (self, task->place, slot, held);
@@ -98,7 +97,7 @@ static int s_fold_step (replica_t *self, purge_task_t *task, int slot, bool *hel
             return rc;
     }
     *held = false;
-    int rc = reads_load (self, task->place, (uint8_t) slot, false, &task->record, effects);
+    int rc = reads_load (self, task->place, (uint8_t) slot, false, &task->record);
     if (rc != STORE_OK || object_decode (task->record.object, &task->object) != 0)
         return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
     rc = folding_step (self, task, held);
@@ -108,22 +107,20 @@ static int s_fold_step (replica_t *self, purge_task_t *task, int slot, bool *hel
 }
 
 /*  A step for one key. Returns as s_compact_step. */
-static int s_take_step (replica_t *self, purge_task_t *task, int slot, bool *held,
-                        effects_t *effects)
+static int s_take_step (replica_t *self, purge_task_t *task, int slot, bool *held)
 {
     purge_step_t step = (purge_step_t) task->purge->step;
     if (purge_entry_goes_by_age (task->entry)) /* Those have other steps (aged_purge.h). */
         return STORE_OK;
     if (task->entry->aim == PURGE_FOLDS)
-        return s_fold_step (self, task, slot, held, effects);
+        return s_fold_step (self, task, slot, held);
     if (step == PURGE_CLEAR)
         return tombstones_has_no_copy (self, task->place, slot, held);
-    return s_compact_step (self, step, task->place, slot, &task->entry->idle, held, effects);
+    return s_compact_step (self, step, task->place, slot, &task->entry->idle, held);
 }
 
 /*  A step for all keys of the message. False if the store failed. */
-static bool s_take_steps (replica_t *self, const event_t *event, purge_reply_t *reply,
-                          effects_t *effects)
+static bool s_take_steps (replica_t *self, const event_t *event, purge_reply_t *reply)
 {
     const purge_t *purge = &event->message->purge;
     reply->actor = minter_actor (&self->minter, purge->partition);
@@ -139,7 +136,7 @@ static bool s_take_steps (replica_t *self, const event_t *event, purge_reply_t *
             continue;
         purge_task_t task = {
             .purge = purge, .entry = entry, .place = place, .wall_ms = event->wall_ms};
-        if (s_take_step (self, &task, slot, &fine, effects) != STORE_OK)
+        if (s_take_step (self, &task, slot, &fine) != STORE_OK)
             return false;
         reply->held.data[i] = fine;
         if (reply->digests.count > 0)
@@ -172,7 +169,7 @@ static bool s_needs_disk (replica_t *self, const purge_t *purge)
     return cold;
 }
 
-int tombstones_purge (replica_t *self, const event_t *event, effects_t *effects)
+int tombstones_purge (replica_t *self, const event_t *event)
 {
     const message_t *message = event->message;
     const purge_t *purge = &message->purge;
@@ -190,7 +187,7 @@ int tombstones_purge (replica_t *self, const event_t *event, effects_t *effects)
         uint8_t *held = memory_new (purge->entries.count, 1);
         reply->purge_reply.result = RESULT_STORED;
         reply->purge_reply.held = bytes_own (held, purge->entries.count);
-        if (!s_take_steps (self, event, &reply->purge_reply, effects)) {
+        if (!s_take_steps (self, event, &reply->purge_reply)) {
             message_destroy (&reply);
             return STORE_FAILED;
         }
@@ -262,9 +259,9 @@ uint64_t tombstones_due_us (const replica_t *self)
     return finds || self->tombstones.fixups.walking ? 0 : UINT64_MAX;
 }
 
-int tombstones_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
+int tombstones_walk (replica_t *self, uint64_t wall_ms)
 {
-    (void) wall_ms, (void) effects;
+    (void) wall_ms;
     tombstones_t *purges = &self->tombstones;
     uint32_t partitions = self->records.merkle.partitions;
     due_span_t span = s_span (self);

@@ -19,7 +19,7 @@
 
 /*  Answers a purge. STORE_OK; or, without an answer, STORE_FAILED or STORE_COLD. After STORE_COLD
  *  no record has changed. */
-int tombstones_purge (replica_t *self, const event_t *event, effects_t *effects);
+int tombstones_purge (replica_t *self, const event_t *event);
 
 /*  Whether the partition is calm and the sender's ring is current, so that a step is allowed. */
 bool tombstones_may_step (const replica_t *self, const purge_t *purge);
@@ -35,7 +35,7 @@ bool tombstones_hidden (const replica_t *self, uint32_t partition);
  *  were wrong. It becomes an ordinary one, whose grace begins anew. A key that was postponed so far
  *  gets its expiry time back. */
 uint64_t tombstones_due_us (const replica_t *self);
-int tombstones_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
+int tombstones_walk (replica_t *self, uint64_t wall_ms);
 
 void tombstones_clear (tombstones_t *self);
 

@@ -30,7 +30,7 @@ bool acceptor_takes_step (const replica_t *self, const event_t *event, place_t p
 /*  Answers such a step, and takes the reply. Any other result than STATUS_OK is the reason for a
  *  refusal, which the caller sends. */
 status_t acceptor_decline (replica_t *self, const message_t *message, place_t place,
-                           const merging_t *merging, message_t **reply_p, effects_t *effects);
+                           const merging_t *merging, message_t **reply_p);
 
 /*  Adds the promise to the reply if the `replicate` is a proposal or hands ballots over. `theirs`
  *  is the received state, and `merged` the result. On a full disk, a vote gets STATUS_READ_ONLY.
@@ -44,8 +44,7 @@ void acceptor_show (const replica_t *self, const replicate_t *vote, place_t plac
                     uint64_t hash, replicate_reply_t *reply);
 
 /*  Sends the answer to a look, and takes it. It waits for the flush if the key's revision does. */
-void acceptor_answer_look (replica_t *self, const message_t *look, message_t **reply_p,
-                           effects_t *effects);
+void acceptor_answer_look (replica_t *self, const message_t *look, message_t **reply_p);
 /*  These tell unflushed.h if a merge or a mint brings a new revision. Call them before the result
  *  is stored. */
 void acceptor_note_merge (replica_t *self, const replicate_t *replicate, place_t place,
@@ -55,14 +54,14 @@ void acceptor_note_mint (replica_t *self, const minting_t *minting);
 /*  Answers a dry_mint: applies a write to the state in the message, and adds its revision. This
  *  node need not own the key, unless it is to accept the result. It then answers after the flush,
  *  and has stored nothing if it refuses. Only the node's own coordinator can send that message. */
-void acceptor_dry_mint (replica_t *self, const event_t *event, effects_t *effects);
+void acceptor_dry_mint (replica_t *self, const event_t *event);
 
 /*  Returns false if a purge must leave this state alone: it has an open proposal, or it is a
  *  tombstone whose promise is too near the slowest clock. It asks the coordinator to decide an open
  *  proposal. Once CAPABILITY_BRIEF is in use, it raises `promise_us` above the promise of a
  *  tombstone that may go, for acceptor_note_purged on each member. */
-bool acceptor_prepare_purge (const replica_t *self, bytes_t key, bytes_t state, uint64_t wall_ms,
-                             uint64_t *promise_us, effects_t *effects);
+bool acceptor_prepare_purge (replica_t *self, bytes_t key, bytes_t state, uint64_t wall_ms,
+                             uint64_t *promise_us);
 
 /*  Raises the *purged promise*, in the open batch: a time above the promise of each purged key. No
  *  write is applied under a lower ballot, so revisions rise even if the clocks are set back.

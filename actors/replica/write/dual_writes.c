@@ -164,14 +164,14 @@ void dual_writes_follow (replica_t *self)
 }
 
 /*  Reads the record again and sends it, because a state must not be older than its stamp. */
-static int s_send_again (replica_t *self, forward_t *forward, effects_t *effects)
+static int s_send_again (replica_t *self, forward_t *forward)
 {
     forward->due_us = s_due_us (self);
     if (!ring_reachable (self->ring, forward->node))
         return STORE_OK;
     stored_t record;
     place_t place = place_of (self->settings.partitions, forward->key);
-    int rc = reads_load (self, place, forward->slot, false, &record, effects);
+    int rc = reads_load (self, place, forward->slot, false, &record);
     if (rc == STORE_FAILED)
         return rc;
     if (rc == STORE_OK) {
@@ -182,7 +182,7 @@ static int s_send_again (replica_t *self, forward_t *forward, effects_t *effects
     return STORE_OK;
 }
 
-int dual_writes_tick (replica_t *self, effects_t *effects)
+int dual_writes_tick (replica_t *self)
 {
     forwards_t *forwards = &self->forwards;
     if (forwards->count == 0)
@@ -197,8 +197,7 @@ int dual_writes_tick (replica_t *self, effects_t *effects)
                 s_free (forwards, forward);
                 continue;
             }
-            if (forward->due_us <= self->now_us &&
-                s_send_again (self, forward, effects) != STORE_OK)
+            if (forward->due_us <= self->now_us && s_send_again (self, forward) != STORE_OK)
                 return STORE_FAILED;
             if (forward->due_us < forwards->due_us)
                 forwards->due_us = forward->due_us;

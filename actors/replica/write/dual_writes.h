@@ -29,6 +29,6 @@ void dual_writes_answer (replica_t *self, const message_t *message);
 /*  After a change of the ring. */
 void dual_writes_follow (replica_t *self);
 /*  Repeats overdue forwards. STORE_OK or STORE_FAILED. */
-int dual_writes_tick (replica_t *self, effects_t *effects);
+int dual_writes_tick (replica_t *self);
 
 #endif

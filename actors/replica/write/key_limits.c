@@ -240,7 +240,7 @@ static usage_t s_live_usage (const settings_t *settings, const minting_t *mintin
     return usage;
 }
 
-void key_limits_warn (replica_t *self, const minting_t *minting, effects_t *effects)
+void key_limits_warn (replica_t *self, const minting_t *minting)
 {
     if (minting->result.siblings.count < 2)
         return;
@@ -258,7 +258,7 @@ void key_limits_warn (replica_t *self, const minting_t *minting, effects_t *effe
         at += (size_t) snprintf (name + at, sizeof name - at, plain ? "%c" : "\\x%02x", byte);
     }
     effects_log_private (
-        effects, LEVEL_WARNING,
+        EFFECTS (self), LEVEL_WARNING,
         "the key %s%s is near a limit, at which writes fail: it has %llu of %llu %s", name,
         shown < key.size ? "..." : "", (unsigned long long) usage.used,
         (unsigned long long) usage.limit, usage.text);

@@ -14,7 +14,7 @@
 status_t key_limits_check (replica_t *self, minting_t *minting, bool *key_full);
 
 /*  Counts an accepted write that grows its key near a limit, and logs one such key a minute. */
-void key_limits_warn (replica_t *self, const minting_t *minting, effects_t *effects);
+void key_limits_warn (replica_t *self, const minting_t *minting);
 
 /*  Returns write_t.spared_hlc for the mint. A put replaces equal values, but a late retry spares
  *  those written after its first try, because its own version may be removed with its witness.

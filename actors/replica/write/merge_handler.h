@@ -5,6 +5,6 @@
 #include "actors/replica/replica_state.h"
 
 /*  Takes a `replicate`, and stores, answers or refuses it (writes.h). */
-void merge_handler_take (replica_t *self, const event_t *event, effects_t *effects);
+void merge_handler_take (replica_t *self, const event_t *event);
 
 #endif

@@ -6,6 +6,6 @@
 #include "actors/replica/replica_state.h"
 
 /*  Takes a `mint`, and stores, answers or refuses it (writes.h). */
-void mint_handler_take (replica_t *self, const event_t *event, effects_t *effects);
+void mint_handler_take (replica_t *self, const event_t *event);
 
 #endif

@@ -8,21 +8,21 @@
 #include "dual_writes.h"
 
 status_t writes_decode (replica_t *self, place_t place, uint8_t slot, bool hint, int rc,
-                        stored_t *record, object_t *object, effects_t *effects)
+                        stored_t *record, object_t *object)
 {
     if ((rc == STORE_OK || rc == STORE_ABSENT) && object_decode (record->object, object) != 0) {
-        rc = reads_damaged (self, place, slot, hint, record, effects);
+        rc = reads_damaged (self, place, slot, hint, record);
         if (rc == STORE_OK && object_decode (record->object, object) != 0)
             rc = RECORDS_DAMAGED;
     }
     if (rc == STORE_FAILED)
-        replica_halt (self, effects);
+        replica_halt (self);
     return rc == STORE_OK || rc == STORE_ABSENT ? STATUS_OK : STATUS_INTERNAL;
 }
 
 status_t writes_save (replica_t *self, place_t place, uint8_t slot, bool hint,
                       const object_t *object, encoding_t *encoding, const stored_t *before,
-                      uint64_t wall_ms, bytes_t *state, effects_t *effects)
+                      uint64_t wall_ms, bytes_t *state)
 {
     assert (self->ring != NULL); /* Without a ring, no write is admitted. */
     uint64_t bytes = encoding->data.size > 0 ? encoding->data.size : object_value_bytes (object);
@@ -37,7 +37,7 @@ status_t writes_save (replica_t *self, place_t place, uint8_t slot, bool hint,
         return STATUS_READ_ONLY;
     if (rc == HINTS_FULL)
         return STATUS_OVERLOADED;
-    replica_halt (self, effects);
+    replica_halt (self);
     return STATUS_INTERNAL;
 }
 
@@ -58,11 +58,10 @@ bool writes_is_timely (const replica_t *self, const message_t *message, const st
     return now_ms <= stamp->clock_ms || now_ms - stamp->clock_ms <= patience_ms;
 }
 
-void writes_check_actors (replica_t *self, uint32_t partition, const context_t *seen,
-                          effects_t *effects)
+void writes_check_actors (replica_t *self, uint32_t partition, const context_t *seen)
 {
     if (!minter_check (&self->minter, partition, seen, &self->rng) && replica_may_complain (self))
-        effects_log (effects, LEVEL_WARNING,
+        effects_log (EFFECTS (self), LEVEL_WARNING,
                      "a client has seen writes of this node that are missing from its disk; if the "
                      "machine was reverted to a snapshot, and members that are up have all its "
                      "keys, move the data folder aside, keep it, and restart the node");
@@ -70,15 +69,15 @@ void writes_check_actors (replica_t *self, uint32_t partition, const context_t *
 
 uint64_t writes_time_ms (const replica_t *self, const event_t *event)
 {
-    return wall_clocks_time_ms (&self->clocks, event->wall_ms, event->now_us);
+    return wall_clocks_time_ms (&self->clocks, event->wall_ms, self->now_us);
 }
 
-bool writes_check_clock (replica_t *self, uint64_t hlc, uint64_t time_ms, effects_t *effects)
+bool writes_check_clock (replica_t *self, uint64_t hlc, uint64_t time_ms)
 {
     if (self->settings.policy != POLICY_LAST_WRITE_WINS || !hlc_is_ahead (hlc, time_ms))
         return true;
     if (replica_may_complain (self))
-        effects_log (effects, LEVEL_WARNING,
+        effects_log (EFFECTS (self), LEVEL_WARNING,
                      "a write is dated %llu minutes ahead of this node's clock, so with "
                      "last-write-wins it overrides newer writes; set the clocks of all nodes (NTP)",
                      (unsigned long long) (((hlc >> 16) - time_ms) / 60000));

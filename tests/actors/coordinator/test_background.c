@@ -443,8 +443,8 @@ Test (background, read_repair_has_its_share_of_the_slices)
     size_t mended[2] = {0, 0};
     for (int few = 0; few < 2; few++) {
         self->allowance.slices = few ? 1 : LIMIT_SLICES_COUNT;
-        rig.drive.now_us += 5000 * MS;
-        while (background_take_repair (self, 2, rig.drive.now_us))
+        self->now_us += 5000 * MS;
+        while (background_take_repair (self, 2))
             mended[few]++;
     }
     cr_assert_eq (mended[0], 64 * mended[1]);

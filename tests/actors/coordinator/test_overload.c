@@ -38,7 +38,7 @@ static void s_load (rig_t *rig, unsigned busy, unsigned prompt)
 static shortage_t s_shortage (const rig_t *rig)
 {
     const coordinator_t *coordinator = rig->drive.core;
-    return overload_shortage (&coordinator->overload, coordinator->stepped_us);
+    return overload_shortage (&coordinator->overload, coordinator->now_us);
 }
 
 Test (overload, queues_at_a_quorum_refuse_what_cannot_wait)

@@ -78,7 +78,7 @@ Test (paths, a_short_link_keeps_the_word_that_released_tools_know)
     rig_t rig;
     rig_open (&rig, 1, 1, 1);
     coordinator_t *coordinator = rig.drive.core;
-    coordinator->overload.refused_us = coordinator->stepped_us;
+    coordinator->overload.refused_us = coordinator->now_us;
     for (shortage_t shortage = SHORTAGE_CPU; shortage <= SHORTAGE_LINK; shortage++) {
         member_status_t member = {0};
         coordinator->overload.shortage = shortage;

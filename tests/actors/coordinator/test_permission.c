@@ -65,10 +65,12 @@ static bool s_allows (op_t op, uint8_t role)
     const user_row_t *user;
     effects_t effects;
     effects_init (&effects);
+    node.effects = &effects;
     node.access = (access_t){.keyring.stage = KEYS_FINISHED, .tokens = {&token, 1}};
     node.note_us = &(uint64_t){UINT64_MAX};
     const event_t event = {.client = bytes_text (CLIENT), .key = token.key};
-    step_t step = permission_check (&node, op, &(request_t){0}, &event, &user, &effects);
+    step_t step = permission_check (&node, op, &(request_t){0}, &event, &user);
+    node.effects = NULL;
     effects_clear (&effects);
     return !step.done;
 }

@@ -219,7 +219,8 @@ Test (restored_folder, a_late_reply_to_an_earlier_process_tells_nothing)
     reply->probe_reply = (probe_reply_t){
         .sent_us = gossip->now_us, .your_nonce = gossip->nonce + 1, .your_mark = UINT64_MAX};
     effects_t effects = {0};
-    cr_assert_not (incarnation_defers (gossip, reply, &effects));
+    gossip->effects = &effects;
+    cr_assert_not (incarnation_defers (gossip, reply));
     cr_assert_eq (effects.count, 0, "the folder stays");
     message_destroy (&reply);
     codec_clear (&load_rows_reply_schema, &backup);

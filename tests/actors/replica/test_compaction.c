@@ -72,7 +72,8 @@ Test (compaction, by_an_operator_has_the_data_although_that_of_the_hints_runs)
     cr_assert (self->compaction.wanted[STORE_HINTS] && !self->compaction.wanted[STORE_DATA]);
     effects_t effects;
     effects_init (&effects);
-    compaction_delegated (self, &(message_t){.type = MESSAGE_delegated}, &effects);
+    self->effects = &effects;
+    compaction_delegated (self, &(message_t){.type = MESSAGE_delegated});
     cr_assert (self->compaction.wanted[STORE_DATA]);
     effects_clear (&effects);
     free (self);

@@ -315,14 +315,13 @@ Test (sweep, a_step_of_a_purge_waits_until_all_its_keys_are_in_memory)
                             .idle = {memory_new (1, sizeof (dot_t)), 1}};
     }
     memory_store_set_cold_share (rig.store, 512, 1);
-    cr_assert_eq (tombstones_purge (replica, &(event_t){.message = message}, &rig.drive.effects),
-                  STORE_COLD);
+    replica->effects = &rig.drive.effects;
+    cr_assert_eq (tombstones_purge (replica, &(event_t){.message = message}), STORE_COLD);
     cr_assert_gt (store_noted (rig.store), 10, "their reads overlap");
     cr_assert_eq (replica->flushes.count, 0);
     store_forget_noted (rig.store);
     memory_store_set_cold_share (rig.store, 0, 1);
-    cr_assert_eq (tombstones_purge (replica, &(event_t){.message = message}, &rig.drive.effects),
-                  STORE_OK);
+    cr_assert_eq (tombstones_purge (replica, &(event_t){.message = message}), STORE_OK);
     cr_assert_eq (replica->flushes.count, 1);
     message_destroy (&message);
     rig_close (&rig);
