@@ -31,9 +31,13 @@ libsimulator_a_SOURCES += \
 	%D%/redis_clients.c %D%/redis_clients.h \
 	%D%/redis_requests.c %D%/redis_requests.h \
 	%D%/region_operator.c %D%/region_operator.h \
+	%D%/retreat.c %D%/retreat.h \
 	%D%/run.c %D%/run.h \
 	%D%/scarcity.c %D%/scarcity.h \
-	%D%/scenario.c %D%/scenario.h %D%/scenario_changes.c %D%/scenario_print.c \
+	%D%/scenario.c %D%/scenario.h \
+	%D%/scenario_changes.c %D%/scenario_changes.h \
+	%D%/scenario_draw.c %D%/scenario_draw.h \
+	%D%/scenario_print.c %D%/scenario_print.h \
 	%D%/scene.c %D%/scene.h \
 	%D%/secret_operator.c %D%/secret_operator.h \
 	%D%/service_times.c %D%/service_times.h \
@@ -46,6 +50,7 @@ libsimulator_a_SOURCES += \
 	%D%/sim_node.c %D%/sim_node.h \
 	%D%/sim_state.h \
 	%D%/split_brain.c %D%/split_brain.h \
+	%D%/story_run.c %D%/story_run.h \
 	%D%/stub_roles.c %D%/stub_roles.h \
 	%D%/trace.c %D%/trace.h \
 	%D%/transfer_faults.c %D%/transfer_faults.h \
@@ -53,6 +58,7 @@ libsimulator_a_SOURCES += \
 	%D%/trial_clients.c %D%/trial_clients.h \
 	%D%/turn_clients.c %D%/turn_clients.h \
 	%D%/user_operator.c %D%/user_operator.h \
+	%D%/workload.c %D%/workload.h \
 	%D%/wrong_folders.c %D%/wrong_folders.h
 EXTRA_DIST += \
 	%D%/README.md

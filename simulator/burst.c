@@ -7,10 +7,12 @@
 #include "core/key/paxos.h"
 #include "messages/memory.h"
 #include "names.h"
+#include "scenario_changes.h"
 #include "settle.h"
 #include "side_requests.h"
 #include "simulator/checkers/needless_repeats.h"
 #include "simulator/checkers/replies.h"
+#include "workload.h"
 
 #define CONNECTION_BYTES 3u /* Each kind of client has another length. */
 #define SECOND_US UINT64_C (1000000)
@@ -23,7 +25,7 @@
 #define SENT_ON_US 800000u
 #define RECOVERY_MAX_S 60u
 
-typedef struct burst {
+typedef struct {
     rng_t rng;
     uint32_t sent;
     uint32_t answered;
@@ -34,13 +36,19 @@ typedef struct burst {
     uint32_t workers;                /* A get follows each reply while fewer requests are open. */
 } burst_t;
 
-bool burst_direct (scenario_t *plan)
+static const workload_t s_workload;
+
+static burst_t *s_self (const sim_t *sim)
+{
+    return workload_state (sim, &s_workload);
+}
+
+bool burst_plan (scenario_t *plan)
 {
     if (plan->settings.n != 3 || plan->first_count < 3 || plan->first_count > 5 ||
         plan->settings.value_bytes < 100)
         return false;
     scenario_drop_faults (plan);
-    plan->burst = true;
     plan->service_us = 3000 + (uint32_t) (plan->seed % 4) * 1000;
     plan->reconfigs_count = plan->cold_share = 0;
     plan->nodes_count = plan->first_count;
@@ -67,13 +75,13 @@ void burst_send (sim_t *sim, const request_t *request, uint32_t number, size_t n
 
 static void s_send (sim_t *sim, const request_t *request, uint32_t node)
 {
-    burst_send (sim, request, sim->burst->sent++, node);
+    burst_send (sim, request, s_self (sim)->sent++, node);
 }
 
 /*  Sends a get, an increment, or a put of a new key. */
 static void s_send_any (sim_t *sim)
 {
-    burst_t *self = sim->burst;
+    burst_t *self = s_self (sim);
     char key[32];
     request_t request = {0};
     uint64_t kind = rng_below (&self->rng, 10);
@@ -95,7 +103,8 @@ static void s_send_get (sim_t *sim)
     char key[32];
     request_t request = {0};
     GIVE (request, &request, op, bytes_text ("get"));
-    GIVE (request, &request, key, names_burst (sim->burst->sent % COUNTERS_COUNT, key, sizeof key));
+    GIVE (request, &request, key,
+          names_burst (s_self (sim)->sent % COUNTERS_COUNT, key, sizeof key));
     s_send (sim, &request, 0);
 }
 
@@ -114,9 +123,9 @@ bool burst_has (bytes_t connection)
     return connection.size == CONNECTION_BYTES;
 }
 
-void burst_answer (sim_t *sim, bytes_t connection, bytes_t frame)
+static void s_answer (sim_t *sim, bytes_t connection, bytes_t frame)
 {
-    burst_t *self = sim->burst;
+    burst_t *self = s_self (sim);
     status_t status = replies_status (frame);
     if (self == NULL || status == STATUS_COUNT)
         return;
@@ -142,13 +151,13 @@ static void s_offer (sim_t *sim, uint64_t rate, uint64_t length_us)
 {
     for (uint64_t end_us = sim->now_us + length_us; sim->now_us < end_us && !sim->failed;) {
         s_send_any (sim);
-        sim_pass (sim, sim->now_us + scenario_wait (&sim->burst->rng, SECOND_US / rate), false);
+        sim_pass (sim, sim->now_us + scenario_wait (&s_self (sim)->rng, SECOND_US / rate), false);
     }
 }
 
 static void s_await_replies (sim_t *sim)
 {
-    for (unsigned i = 0; i < 1000 && sim->burst->answered < sim->burst->sent; i++)
+    for (unsigned i = 0; i < 1000 && s_self (sim)->answered < s_self (sim)->sent; i++)
         sim_pass (sim, sim->now_us + SECOND_US / 100, false);
 }
 
@@ -171,7 +180,7 @@ void burst_check_recovery (sim_t *sim, const char *what, burst_load_fn *load, ui
 /*  Returns the requests a second. */
 static uint64_t s_measure_capacity (sim_t *sim)
 {
-    burst_t *self = sim->burst;
+    burst_t *self = s_self (sim);
     self->closed = true;
     for (uint32_t i = 0; i < WORKERS_COUNT * sim->plan.nodes_count; i++)
         s_send_any (sim);
@@ -197,7 +206,7 @@ static bool s_status_names_overload (sim_t *sim)
 
 static uint32_t s_load_lightly (sim_t *sim, uint32_t rate)
 {
-    burst_t *self = sim->burst;
+    burst_t *self = s_self (sim);
     s_count_from (self, self->sent);
     s_offer (sim, rate, SECOND_US);
     s_await_replies (sim);
@@ -206,7 +215,7 @@ static uint32_t s_load_lightly (sim_t *sim, uint32_t rate)
 
 static void s_play_burst (sim_t *sim, uint64_t capacity)
 {
-    burst_t *self = sim->burst;
+    burst_t *self = s_self (sim);
     uint64_t times = 3 + sim->plan.seed / 4 % 3, light = capacity * LIGHT_PERCENT / 100;
     s_offer (sim, times * capacity, 4 * SECOND_US);
     s_count_from (self, 0);
@@ -227,9 +236,9 @@ static void s_play_burst (sim_t *sim, uint64_t capacity)
 static void s_expect_no_refusal (sim_t *sim, const char *when)
 {
     s_await_replies (sim);
-    uint32_t refused = sim->burst->statuses[STATUS_OVERLOADED];
+    uint32_t refused = s_self (sim)->statuses[STATUS_OVERLOADED];
     sim_measure (sim, "no-overload",
-                 checker_class_grade_cost (refused, 0, sim->burst->statuses[STATUS_OK]),
+                 checker_class_grade_cost (refused, 0, s_self (sim)->statuses[STATUS_OK]),
                  "%u requests are refused %s", refused, when);
 }
 
@@ -244,7 +253,7 @@ static void s_await_backlogs (sim_t *sim)
 
 static void s_play_delays (sim_t *sim, uint64_t light)
 {
-    burst_t *self = sim->burst;
+    burst_t *self = s_self (sim);
     s_count_from (self, self->sent);
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         sim->nodes[i].hung_until_us = sim->now_us + 2 * SECOND_US;
@@ -261,7 +270,7 @@ static void s_play_delays (sim_t *sim, uint64_t light)
 
 static void s_send_conditional (sim_t *sim)
 {
-    burst_t *self = sim->burst;
+    burst_t *self = s_self (sim);
     char key[32];
     request_t request = {0};
     GIVE (request, &request, op, bytes_text ("put"));
@@ -277,7 +286,7 @@ static void s_send_conditional (sim_t *sim)
 
 static void s_play_stall (sim_t *sim)
 {
-    burst_t *self = sim->burst;
+    burst_t *self = s_self (sim);
     node_t *node = &sim->nodes[0];
     bool cut = sim->plan.seed % 2 == 0;
     s_send_conditional (sim); /* The first one waits until its capability is on disk. */
@@ -307,7 +316,7 @@ static void s_play_stall (sim_t *sim)
 /*  Runs a pool of this size, and returns how many of its requests have failed. */
 static uint32_t s_run_pool (sim_t *sim, uint32_t workers, uint64_t length_us)
 {
-    burst_t *self = sim->burst;
+    burst_t *self = s_self (sim);
     s_count_from (self, 0);
     uint32_t answered = self->answered;
     for (; self->workers < workers; self->workers++)
@@ -328,7 +337,7 @@ static uint32_t s_load_by_pool (sim_t *sim, uint32_t workers)
 /*  The pool's wait lies between the limits that begin and end an overload. */
 static void s_play_pool (sim_t *sim)
 {
-    burst_t *self = sim->burst;
+    burst_t *self = s_self (sim);
     self->answered = self->sent;
     s_run_pool (sim, WORKERS_COUNT, SECOND_US);
     uint32_t size = self->statuses[STATUS_OK] * POOL_PERCENT / 100;
@@ -349,11 +358,11 @@ static void s_fit_speed (scenario_t *plan)
         plan->service_us /= 4;
 }
 
-void burst_play (sim_t *sim)
+static void s_play (sim_t *sim)
 {
     s_fit_speed (&sim->plan);
-    sim->burst = memory_new (1, sizeof *sim->burst);
-    rng_seed (&sim->burst->rng, sim->plan.seed ^ 0x6275727374);
+    workload_open (sim, &s_workload, sizeof (burst_t));
+    rng_seed (&s_self (sim)->rng, sim->plan.seed ^ 0x6275727374);
     needless_repeats_begin (sim);
     uint64_t capacity = s_measure_capacity (sim);
     if (capacity * LIGHT_PERCENT < 100)
@@ -370,6 +379,20 @@ void burst_play (sim_t *sim)
     settle_await_peace (sim);
     sim_pass (sim, sim->now_us + 5 * SECOND_US, false);
     s_play_pool (sim);
-    free (sim->burst);
-    sim->burst = NULL;
+    workload_close (sim, &s_workload);
+}
+
+static const workload_t s_workload = {
+    .name = "burst",
+    .at_rest = s_play,
+    .owns_connection = burst_has,
+    .answer = s_answer,
+};
+
+bool burst_direct (scenario_t *plan)
+{
+    if (!burst_plan (plan))
+        return false;
+    scenario_add (plan, &s_workload);
+    return true;
 }

@@ -20,9 +20,8 @@
 
 /*  Directs the story `burst`. */
 bool burst_direct (scenario_t *plan);
-
-/*  Call at rest. */
-void burst_play (sim_t *sim);
+/*  Gives a plan the nodes of that story, without its workload. Returns false if they do not suit it. */
+bool burst_plan (scenario_t *plan);
 
 /*  Runs a load of this size for a moment, and returns how many of its requests have failed. */
 typedef uint32_t burst_load_fn (sim_t *sim, uint32_t size);
@@ -32,13 +31,11 @@ void burst_check_recovery (sim_t *sim, const char *what, burst_load_fn *load, ui
 
 /*  Sends a node a request, on the connection with this number. */
 void burst_send (sim_t *sim, const request_t *request, uint32_t number, size_t node);
-/*  Sends a node a put of the key with this number. Call it only while burst_play does not run, so
- *  that the reply is ignored. */
+/*  Sends a node a put of the key with this number. The caller's workload must own the connections
+ *  of burst_has. */
 void burst_send_put (sim_t *sim, uint32_t key, size_t node);
 
 /*  Returns true if the connection belongs to one of these clients. */
 bool burst_has (bytes_t connection);
-/*  Takes a coordinator's reply to such a client. */
-void burst_answer (sim_t *sim, bytes_t connection, bytes_t frame);
 
 #endif

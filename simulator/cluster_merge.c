@@ -31,8 +31,12 @@ static void s_write (sim_t *sim, records_t *holdings, uint32_t key)
         sim_fail (sim, "contract", "a record cannot be written");
 }
 
-void cluster_merge_prepare (sim_t *sim, node_t *node)
+/*  Before the node's first start, prepares it to found its own cluster, with data. */
+static bool s_begin (sim_t *sim, operator_command_t *command)
 {
+    if (!operator_join (sim, command))
+        return false;
+    node_t *node = &sim->nodes[command->node];
     records_t holdings;
     node->settings.seeds_count = 0;
     records_init (&holdings, node->store, sim->plan.settings.partitions);
@@ -42,19 +46,29 @@ void cluster_merge_prepare (sim_t *sim, node_t *node)
     records_clear (&holdings);
     store_commit (node->store);
     store_flush (node->store);
+    return true;
 }
 
-const node_t *cluster_merge_host (sim_t *sim, const node_t *node)
+/*  Tells the node to join another member, which is one of the first cluster. */
+static uint64_t s_send (sim_t *sim, operator_command_t *command)
 {
-    const node_t *host;
+    const node_t *node, *host;
+    request_spec_t spec = operator_describe (sim, command, &node);
     do
         host = membership_draw (sim, &sim->operator.rng);
     while (host == node);
-    return host;
+    spec.merge = true;
+    spec.seed = host->settings.gossip;
+    random_clients_send (sim, &spec, node);
+    return 0;
 }
 
-bool cluster_merge_is_over (const sim_t *sim, node_t *node)
+/*  Once the node has joined the first cluster, the other nodes become its seeds. */
+static bool s_is_over (sim_t *sim, const operator_command_t *command)
 {
+    node_t *node = &sim->nodes[command->node];
+    if (node->standing >= STANDING_DEAD)
+        return true;
     if (node->view.identity.cluster != sim->observed.cluster)
         return false;
     size_t count = 0;
@@ -65,3 +79,9 @@ bool cluster_merge_is_over (const sim_t *sim, node_t *node)
     node->settings.seeds_count = count;
     return true;
 }
+
+const operator_script_t cluster_merge_script = {
+    .begin = s_begin,
+    .is_over = s_is_over,
+    .send = s_send,
+};

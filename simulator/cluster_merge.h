@@ -8,13 +8,9 @@
 #ifndef CARTWHEEL_SIM_CLUSTER_MERGE_H
 #define CARTWHEEL_SIM_CLUSTER_MERGE_H
 
-#include "sim_state.h"
+#include "operator.h"
 
-/*  Call before the node's first start: it will found its own cluster, with data. */
-void cluster_merge_prepare (sim_t *sim, node_t *node);
-/*  A member of the first cluster, which the node is told to join. */
-const node_t *cluster_merge_host (sim_t *sim, const node_t *node);
-/*  Whether the node has joined the first cluster. If so, the other nodes become its seeds. */
-bool cluster_merge_is_over (const sim_t *sim, node_t *node);
+/*  The script of a RECONFIG_JOIN with `merges`. */
+extern const operator_script_t cluster_merge_script;
 
 #endif

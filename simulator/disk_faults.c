@@ -296,11 +296,11 @@ static void s_salvage (sim_t *sim, node_t *self)
 
 static void s_strike_wipe (sim_t *sim, node_t *self)
 {
-    if (sim->plan.homecoming && sim->plan.seeding == SEEDING_SAME)
+    if (sim->plan.wipe_cuts_power && sim->plan.seeding == SEEDING_SAME)
         self = &sim->nodes[0];
     if (!disk_faults_may_lose (sim, self))
         return;
-    if (sim->plan.homecoming) {
+    if (sim->plan.wipe_cuts_power) {
         s_come_home (sim, self);
         return;
     }

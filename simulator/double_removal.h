@@ -10,11 +10,7 @@
 
 #include "sim_state.h"
 
-/*  Kills both owners of a random partition. Returns false if they are not both running members. */
-bool double_removal_begin (sim_t *sim);
-/*  Each operator asks a member. */
-void double_removal_send_commands (sim_t *sim);
-/*  Whether one victim is removed, and the other one runs. */
-bool double_removal_is_over (sim_t *sim);
+/*  Directs the story `double-removal`. */
+bool double_removal_direct (scenario_t *plan);
 
 #endif

@@ -4,13 +4,26 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "simulator/checkers/membership.h"
-#include "random_clients.h"
 #include "actors/replica/metadata_store.h"
 #include "core/ring.h"
 #include "disk_faults.h"
+#include "operator.h"
+#include "scenario_changes.h"
+#include "simulator/checkers/membership.h"
 
 #define REMOVED_US 60000000u /* the longest time that the removal may take */
+
+typedef struct {
+    bool reconnected;  /* Both nodes are members, and the sides reach each other again. */
+    uint64_t ended_us; /* when one of the two nodes was found dead, or 0 before that */
+} duplicate_name_t;
+
+static const workload_t s_workload;
+
+static duplicate_name_t *s_self (const sim_t *sim)
+{
+    return workload_state (sim, &s_workload);
+}
 
 /*  The two nodes of one name are the last two. */
 static node_t *s_one (sim_t *sim, size_t which)
@@ -33,7 +46,8 @@ static void s_cut (sim_t *sim, uint64_t until_us)
     sim->changed_us = sim->now_us;
 }
 
-void duplicate_name_begin (sim_t *sim)
+/*  Splits the nodes into two sides, and starts one of the two machines on each. */
+static bool s_begin (sim_t *sim, operator_command_t *)
 {
     s_cut (sim, UINT64_MAX);
     for (size_t which = 0; which < 2; which++) {
@@ -43,9 +57,11 @@ void duplicate_name_begin (sim_t *sim)
         memcpy (node->seeds[0], seed->settings.gossip, sizeof node->seeds[0]);
         node->settings.seeds_count = 1;
         node->standing = STANDING_IN;
+        node->has_namesake = true;
         sim_after (sim, scenario_between (&sim->operator.rng, 1, 3000000),
                    (action_t){.kind = ACTION_RESTART, .who = (uint32_t) node->index});
     }
+    return true;
 }
 
 /*  The node that has halted, or NULL. */
@@ -57,16 +73,18 @@ static node_t *s_dead (sim_t *sim)
     return NULL;
 }
 
-void duplicate_name_send_commands (sim_t *sim)
+/*  Asks a member to remove the node that has halted. */
+static uint64_t s_send (sim_t *sim, operator_command_t *)
 {
     const node_t *dead = s_dead (sim);
     if (!dead)
-        return;
+        return 0;
     const request_spec_t spec = {.client = sim->plan.clients_count + 1,
                                  .op = OP_REMOVE,
                                  .change = NO_CHANGE,
                                  .member = dead->settings.name};
     random_clients_send (sim, &spec, membership_draw (sim, &sim->operator.rng));
+    return 0;
 }
 
 /*  How many members have the node's removal on their disks. */
@@ -93,12 +111,13 @@ static void s_meet (sim_t *sim)
         if (s_one (sim, which)->view.cluster != sim->observed.cluster)
             return;
     s_cut (sim, 0);
-    sim->operator.duplicate_name.reconnected = true;
+    s_self (sim)->reconnected = true;
 }
 
-bool duplicate_name_is_over (sim_t *sim)
+/*  Whether the node that has halted is removed. */
+static bool s_is_over (sim_t *sim, const operator_command_t *)
 {
-    duplicate_name_t *state = &sim->operator.duplicate_name;
+    duplicate_name_t *state = s_self (sim);
     node_t *dead = s_dead (sim);
     if (!state->reconnected)
         s_meet (sim);
@@ -122,9 +141,47 @@ bool duplicate_name_is_over (sim_t *sim)
     return false;
 }
 
-void duplicate_name_halted (sim_t *sim, node_t *node)
+/*  One of the two may halt after the sides have met. */
+static void s_halted (sim_t *sim, node_t *node)
 {
-    if (sim->plan.duplicate_name && (sim->operator.duplicate_name.reconnected || sim->healed) &&
-        !s_dead (sim) && (node == s_one (sim, 0) || node == s_one (sim, 1)))
+    if ((s_self (sim)->reconnected || sim->healed) && !s_dead (sim) &&
+        (node == s_one (sim, 0) || node == s_one (sim, 1)))
         node->standing = STANDING_DEAD;
+}
+
+static void s_create (sim_t *sim)
+{
+    workload_open (sim, &s_workload, sizeof (duplicate_name_t));
+}
+
+static const operator_script_t s_script = {
+    .begin = s_begin,
+    .is_over = s_is_over,
+    .send = s_send,
+    .disrupts = true,
+};
+
+static const workload_t s_workload = {
+    .name = "duplicate-name",
+    .create = s_create,
+    .halted = s_halted,
+};
+
+bool duplicate_name_direct (scenario_t *plan)
+{
+    rng_t rng;
+    rng_seed (&rng, plan->seed ^ 0x6e616d65);
+    scenario_add (plan, &s_workload);
+    scenario_drop_faults (plan);
+    plan->first_count = (uint32_t) scenario_between (&rng, 2, 5);
+    plan->nodes_count = plan->first_count + 2;
+    plan->reconfigs[0] =
+        (reconfig_t){.kind = RECONFIG_JOIN, .after_us = 5000000, .script = &s_script};
+    plan->reconfigs_count = 1;
+    if (plan->settings.partitions > 16)
+        plan->settings.partitions = 16;
+    plan->settings.n = (uint8_t) scenario_between (&rng, 2, 3);
+    plan->settings.r = plan->settings.w = 2;
+    plan->settings.policy = POLICY_SIBLINGS;
+    return true;
 }

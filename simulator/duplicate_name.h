@@ -9,14 +9,7 @@
 
 #include "sim_state.h"
 
-/*  Splits the nodes into two sides, and starts one of the two machines on each. */
-void duplicate_name_begin (sim_t *sim);
-/*  Asks a member to remove the node that has halted. */
-void duplicate_name_send_commands (sim_t *sim);
-/*  Whether the node that has halted is removed. */
-bool duplicate_name_is_over (sim_t *sim);
-
-/*  Call when a node halts. One of the two may halt after the sides have met. */
-void duplicate_name_halted (sim_t *sim, node_t *node);
+/*  Directs the story `duplicate-name`. */
+bool duplicate_name_direct (scenario_t *plan);
 
 #endif

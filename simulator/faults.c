@@ -193,7 +193,7 @@ void faults_strike (sim_t *sim, fault_t fault, uint64_t fault_epoch)
         break;
     case FAULT_SLOW_DISK: node->slow_until_us = until_us; break;
     case FAULT_CUT_OFF:
-        (sim->plan.bridged ? s_cut_some : s_cut_off) (sim, node->index, until_us);
+        (sim->plan.partial_cuts ? s_cut_some : s_cut_off) (sim, node->index, until_us);
         break;
     case FAULT_PARTITION:
         if (sim->plan.regions_count > 0 &&

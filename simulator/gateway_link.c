@@ -72,7 +72,10 @@ static void s_wake_at (const gateway_link_t *self, uint64_t at_us)
 {
     const sim_gateway_t *gateway = self->gateway;
     sim_after (gateway->sim, at_us - gateway->sim->now_us,
-               (action_t){.kind = ACTION_GATEWAY, .who = gateway->index, .life = gateway->life});
+               (action_t){.kind = ACTION_WORKLOAD,
+                          .workload = gateway->all->workload,
+                          .who = gateway->index,
+                          .life = gateway->life});
 }
 
 static void s_break_after (gateway_link_t *self, uint64_t delay_us)
@@ -128,7 +131,7 @@ static void s_connect (gateway_link_t *self)
     self->due_us = sim->now_us + RECONNECT_US;
     if (self->refused || cut)
         return;
-    self->number = ++sim->gateway_serial;
+    self->number = ++self->gateway->all->serial;
     self->life = self->node->life;
     self->broken_us = UINT64_MAX;
     self->up_us = self->down_us = 0;
@@ -245,19 +248,19 @@ bool gateway_link_has (bytes_t connection)
     return connection.size == CONNECTION_BYTES;
 }
 
-static gateway_link_t *s_find (const sim_t *sim, uint64_t number)
+static gateway_link_t *s_find (const gateways_t *all, uint64_t number)
 {
-    for (uint32_t i = 0; sim->gateways != NULL && i < sim->gateways->count; i++)
-        for (gateway_link_t *one = LIST_FIRST (&sim->gateways->items[i].links); one != NULL;
+    for (uint32_t i = 0; i < all->count; i++)
+        for (gateway_link_t *one = LIST_FIRST (&all->items[i].links); one != NULL;
              one = LIST_NEXT (one, link))
             if (one->number == number)
                 return one;
     return NULL;
 }
 
-void gateway_link_answer (sim_t *sim, bytes_t connection, bytes_t frame)
+void gateway_link_answer (sim_t *sim, const gateways_t *all, bytes_t connection, bytes_t frame)
 {
-    gateway_link_t *self = s_find (sim, bytes_read_number (connection.data + 1, sizeof (uint64_t)));
+    gateway_link_t *self = s_find (all, bytes_read_number (connection.data + 1, sizeof (uint64_t)));
     error_reply_t head;
     if (self == NULL || codec_decode (&error_reply_schema, frame, &head, NULL) != 0)
         return;

@@ -37,6 +37,6 @@ unsigned gateway_link_take_count (sim_gateway_t *gateway, const struct node *nod
 /*  Returns true if the connection, as a node names it, belongs to a gateway. */
 bool gateway_link_has (bytes_t connection);
 /*  Carries a coordinator's reply to such a connection. */
-void gateway_link_answer (sim_t *sim, bytes_t connection, bytes_t frame);
+void gateway_link_answer (sim_t *sim, const gateways_t *all, bytes_t connection, bytes_t frame);
 
 #endif

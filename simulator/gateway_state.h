@@ -1,8 +1,7 @@
 /*  gateway_state.h - a Redis gateway in the simulator, and the program that it runs.
  *
- *  `cartwheel simulate` contains the simulator, so the simulator can neither call the gateway's
- *  code nor replace its clock and sockets. A program that can, such as tests/sim/sim, puts a
- *  gateway_program_t into the run. It cannot include sim_state.h, where some names clash.
+ *  That program replaces the clock and the sockets of the gateway's code, which the unit tests do not
+ *  link. So it is a table of functions. It cannot include sim_state.h, where some names clash.
  */
 #ifndef CARTWHEEL_SIM_GATEWAY_STATE_H
 #define CARTWHEEL_SIM_GATEWAY_STATE_H
@@ -37,6 +36,7 @@ typedef void gateway_listener_fn (struct sim *sim, const gateway_news_t *news);
 
 typedef struct {
     struct sim *sim;
+    struct gateways *all; /* the gateways of the run, of which this is one */
     uint32_t index;
     const struct node
         *site;            /* The gateway shares this node's place in the network, and its cuts. */
@@ -62,11 +62,15 @@ typedef struct {
     LIST_HEAD (, gateway_link) links;
 } sim_gateway_t;
 
+/*  The gateways of a run. This is the state of their workload. */
 typedef struct gateways {
+    const struct workload *workload; /* Their actions name this workload. */
+    const struct gateway_program *program;
+    uint64_t serial; /* the last number that a process or a connection was given */
     sim_gateway_t items[GATEWAYS_MAX_COUNT];
-    uint32_t count;
-    bytes_t reply; /* of gateways_ask; owned */
-    bool counted;  /* That command counts in merged_commands. */
+    uint32_t count; /* the number of gateways that run */
+    bytes_t reply;  /* of gateways_ask; owned */
+    bool counted;   /* That command counts in merged_commands. */
 } gateways_t;
 
 typedef struct gateway_program {

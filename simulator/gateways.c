@@ -8,8 +8,10 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "gateway_link.h"
 #include "messages/memory.h"
 #include "simulator/checkers/right_cluster.h"
+#include "workload.h"
 
 #define GIVEN_MAX_COUNT 3u
 #define REPLY_US 40000000u /* A session may wait for 30 s. */
@@ -18,14 +20,24 @@
 #define UPTIME_MAX_US UINT64_C (86400000000) /* of a gateway's machine */
 #define ALARM UINT32_MAX /* the `what` of the timer; that of a command is its client */
 
+static const workload_t s_workload;
+
+gateways_t *gateways_of (const sim_t *sim)
+{
+    return workload_state (sim, &s_workload);
+}
+
 static void s_set_alarm (sim_gateway_t *self, uint64_t at_us)
 {
     if (at_us >= self->alarm_us)
         return;
     self->alarm_us = at_us;
-    sim_after (
-        self->sim, at_us - self->sim->now_us,
-        (action_t){.kind = ACTION_GATEWAY, .who = self->index, .what = ALARM, .life = self->life});
+    sim_after (self->sim, at_us - self->sim->now_us,
+               (action_t){.kind = ACTION_WORKLOAD,
+                          .workload = &s_workload,
+                          .who = self->index,
+                          .what = ALARM,
+                          .life = self->life});
 }
 
 static void s_start (sim_gateway_t *self)
@@ -45,29 +57,29 @@ static void s_start (sim_gateway_t *self)
     trace_say (&sim->trace, sim->now_us, "gateway%u starts with %s %s", self->index + 1, endpoints,
                self->options);
     self->site = &sim->nodes[self->index % nodes];
-    self->life = ++sim->gateway_serial;
+    self->life = ++self->all->serial;
     self->ahead_us = rng_below (&self->rng, UPTIME_MAX_US);
     self->alarm_us = UINT64_MAX;
     self->paused_until_us = 0;
     self->ends = false;
     self->value_bytes = sim->plan.settings.value_bytes;
-    sim->gateway_program->start (self, endpoints);
+    self->all->program->start (self, endpoints);
     s_set_alarm (self, sim->now_us + PASS_US);
 }
 
 static void s_stop (sim_gateway_t *self)
 {
     self->ends = true;
-    self->sim->gateway_program->stop (self);
+    self->all->program->stop (self);
     assert (LIST_EMPTY (&self->links));
 }
 
 static void s_keep_reply (sim_t *sim, const gateway_news_t *news)
 {
-    bytes_clear (&sim->gateways->reply);
-    sim->gateways->counted = news->merged || news->catching_up;
+    bytes_clear (&gateways_of (sim)->reply);
+    gateways_of (sim)->counted = news->merged || news->catching_up;
     if (news->ends)
-        sim->gateways->reply = bytes_copy (news->reply.data, news->reply.size);
+        gateways_of (sim)->reply = bytes_copy (news->reply.data, news->reply.size);
 }
 
 void gateways_start (sim_t *sim, uint32_t count, const char *options, gateway_listener_fn *listener)
@@ -78,40 +90,41 @@ void gateways_start (sim_t *sim, uint32_t count, const char *options, gateway_li
 void gateways_start_given (sim_t *sim, uint32_t count, const uint32_t *given, const char *options,
                            gateway_listener_fn *listener)
 {
-    assert (sim->gateway_program != NULL && sim->gateways == NULL && count <= GATEWAYS_MAX_COUNT);
-    sim->gateways = memory_new (1, sizeof *sim->gateways);
-    sim->gateways->count = count;
+    gateways_t *all = gateways_of (sim);
+    assert (all != NULL && all->count == 0 && count <= GATEWAYS_MAX_COUNT);
+    all->count = count;
     listener = listener != NULL ? listener : s_keep_reply;
     for (uint32_t i = 0; i < count; i++) {
-        sim_gateway_t *self = &sim->gateways->items[i];
-        *self = (sim_gateway_t){.sim = sim, .index = i, .options = options, .listener = listener};
+        sim_gateway_t *self = &all->items[i];
+        *self = (sim_gateway_t){
+            .sim = sim, .all = all, .index = i, .options = options, .listener = listener};
         self->given = given[i];
-        rng_seed (&self->rng, (sim->plan.seed ^ 0x67617465776179) + sim->gateway_serial);
+        rng_seed (&self->rng, (sim->plan.seed ^ 0x67617465776179) + self->all->serial);
         s_start (self);
     }
 }
 
 void gateways_stop (sim_t *sim)
 {
-    for (uint32_t i = 0; sim->gateways != NULL && i < sim->gateways->count; i++)
-        s_stop (&sim->gateways->items[i]);
-    if (sim->gateways != NULL)
-        bytes_clear (&sim->gateways->reply);
-    free (sim->gateways);
-    sim->gateways = NULL;
+    gateways_t *all = gateways_of (sim);
+    for (uint32_t i = 0; i < all->count; i++)
+        s_stop (&all->items[i]);
+    bytes_clear (&all->reply);
+    all->counted = false;
+    all->count = 0;
 }
 
 void gateways_restart (sim_t *sim, uint32_t gateway)
 {
     trace_say (&sim->trace, sim->now_us, "gateway%u is killed", gateway + 1);
-    s_stop (&sim->gateways->items[gateway]);
-    s_start (&sim->gateways->items[gateway]);
+    s_stop (&gateways_of (sim)->items[gateway]);
+    s_start (&gateways_of (sim)->items[gateway]);
 }
 
 void gateways_pause (sim_t *sim, uint32_t gateway, uint64_t length_us)
 {
     trace_say (&sim->trace, sim->now_us, "gateway%u is paused", gateway + 1);
-    sim->gateways->items[gateway].paused_until_us = sim->now_us + length_us;
+    gateways_of (sim)->items[gateway].paused_until_us = sim->now_us + length_us;
 }
 
 static void s_post (sim_t *sim, uint32_t gateway, uint32_t client, bytes_t command)
@@ -119,10 +132,11 @@ static void s_post (sim_t *sim, uint32_t gateway, uint32_t client, bytes_t comma
     letter_t *letter = letter_new (ROLE_COORDINATOR);
     letter->frame = command;
     sim_after (sim, scenario_between (&sim->rng_network, 10, 300),
-               (action_t){.kind = ACTION_GATEWAY,
+               (action_t){.kind = ACTION_WORKLOAD,
+                          .workload = &s_workload,
                           .who = gateway,
                           .what = client,
-                          .life = sim->gateways->items[gateway].life,
+                          .life = gateways_of (sim)->items[gateway].life,
                           .letter = letter});
 }
 
@@ -174,7 +188,7 @@ void gateways_hang_up (sim_t *sim, uint32_t gateway, uint32_t client)
 
 bytes_t gateways_ask (sim_t *sim, uint32_t gateway, const char *command)
 {
-    bytes_t *reply = &sim->gateways->reply;
+    bytes_t *reply = &gateways_of (sim)->reply;
     bytes_clear (reply);
     gateways_send (sim, gateway, 0, "%s", command);
     for (uint64_t until_us = sim->now_us + REPLY_US;
@@ -185,21 +199,41 @@ bytes_t gateways_ask (sim_t *sim, uint32_t gateway, const char *command)
     return bytes_lend (*reply);
 }
 
-void gateways_act (sim_t *sim, const action_t *action)
+static void s_act (sim_t *sim, const action_t *action)
 {
-    sim_gateway_t *self = sim->gateways != NULL ? &sim->gateways->items[action->who] : NULL;
-    if (self == NULL || self->life != action->life ||
+    sim_gateway_t *self = &gateways_of (sim)->items[action->who];
+    if (action->who >= gateways_of (sim)->count || self->life != action->life ||
         (action->what == ALARM && self->alarm_us != sim->now_us))
         return;
     if (action->what == ALARM)
         self->alarm_us = UINT64_MAX;
     if (action->letter != NULL)
-        sim->gateway_program->receive (self, action->what, action->letter->frame);
+        self->all->program->receive (self, action->what, action->letter->frame);
     if (sim->now_us < self->paused_until_us) {
         s_set_alarm (self, self->paused_until_us);
         return;
     }
     right_cluster_watch (self);
-    uint64_t wait_us = 1000 * (uint64_t) sim->gateway_program->pass (self);
+    uint64_t wait_us = 1000 * (uint64_t) self->all->program->pass (self);
     s_set_alarm (self, sim->now_us + MAX (wait_us, PASS_US));
+}
+
+static void s_answer (sim_t *sim, bytes_t connection, bytes_t frame)
+{
+    gateway_link_answer (sim, gateways_of (sim), connection, frame);
+}
+
+static const workload_t s_workload = {
+    .name = "gateways",
+    .clear = gateways_stop,
+    .act = s_act,
+    .owns_connection = gateway_link_has,
+    .answer = s_answer,
+};
+
+void gateways_install (sim_t *sim, const gateway_program_t *program)
+{
+    gateways_t *all = workload_open (sim, &s_workload, sizeof *all);
+    all->workload = &s_workload;
+    all->program = program;
 }

@@ -7,6 +7,11 @@
 #include "gateway_state.h"
 #include "sim_state.h"
 
+/*  Lets the run start gateways, which run this program. Call it before the run begins. */
+void gateways_install (sim_t *sim, const gateway_program_t *program);
+/*  Returns the gateways of a run that has had gateways_install. */
+gateways_t *gateways_of (const sim_t *sim);
+
 /*  Starts `count` gateways. Gateway i stands beside node i, and is given that node or up to three.
  *  With --no-discovery it knows only that node, so a key's writes have several proposers.
  *  `options` must outlive them. No other gateways may run. Without a listener, use gateways_ask. */
@@ -39,8 +44,5 @@ void gateways_send_words (sim_t *sim, uint32_t gateway, uint32_t client, const b
 void gateways_restart (sim_t *sim, uint32_t gateway);
 /*  Stops a gateway for a while, as SIGSTOP does. */
 void gateways_pause (sim_t *sim, uint32_t gateway, uint64_t length_us);
-
-/*  Handles an ACTION_GATEWAY. */
-void gateways_act (sim_t *sim, const action_t *action);
 
 #endif

@@ -6,11 +6,13 @@
 
 #include "messages/memory.h"
 #include "names.h"
+#include "scenario_changes.h"
 #include "side_requests.h"
+#include "simulator/checkers/chosen_writes.h"
 #include "simulator/checkers/linearizable.h"
 #include "simulator/checkers/membership.h"
 #include "simulator/checkers/replies.h"
-#include "simulator/checkers/voting.h"
+#include "workload.h"
 
 #define CLIENTS_COUNT 4u
 #define TRIES_MAX 5u
@@ -36,7 +38,7 @@ typedef struct {
     bytes_t context; /* of the last reply that has succeeded; owned */
 } lock_client_t;
 
-typedef struct lock_clients {
+typedef struct {
     rng_t rng;
     lock_client_t items[CLIENTS_COUNT];
     lock_call_t *calls;
@@ -45,9 +47,14 @@ typedef struct lock_clients {
     unsigned key;      /* They then race for this key. */
 } lock_clients_t;
 
+static lock_clients_t *s_self (const sim_t *sim)
+{
+    return workload_state (sim, &lock_clients_workload);
+}
+
 static bool s_one_in (sim_t *sim, uint64_t count)
 {
-    return rng_below (&sim->lock_clients->rng, count) == 0;
+    return rng_below (&s_self (sim)->rng, count) == 0;
 }
 
 static use_t s_use (const sim_t *sim, unsigned key)
@@ -57,21 +64,25 @@ static use_t s_use (const sim_t *sim, unsigned key)
 
 static void s_wake (sim_t *sim, unsigned client, uint64_t delay_us)
 {
-    uint64_t generation = ++sim->lock_clients->items[client].generation;
-    sim_after (sim, delay_us, (action_t){.kind = ACTION_LOCK, .who = client, .life = generation});
+    uint64_t generation = ++s_self (sim)->items[client].generation;
+    sim_after (sim, delay_us,
+               (action_t){.kind = ACTION_WORKLOAD,
+                          .workload = &lock_clients_workload,
+                          .who = client,
+                          .life = generation});
 }
 
 /* ---- requests ---- */
 
 static void s_send (sim_t *sim, lock_call_t call, op_t op, request_t *request)
 {
-    lock_clients_t *self = sim->lock_clients;
+    lock_clients_t *self = s_self (sim);
     const node_t *node = sim->healed ? membership_draw (sim, &self->rng)
                                      : &sim->nodes[rng_below (&self->rng, sim->plan.nodes_count)];
     /* Most writes to a busy key have one coordinator, as those of gateways do. */
     const node_t *usual = &sim->nodes[call.key % sim->plan.first_count];
-    if (sim->plan.busy_locks && !sim->healed && usual->up &&
-        !s_one_in (sim, call.kind == CALL_WRITE ? 8 : 2))
+    if (scenario_has_option (&sim->plan, &lock_clients_workload, LOCKS_BUSY) && !sim->healed &&
+        usual->up && !s_one_in (sim, call.kind == CALL_WRITE ? 8 : 2))
         node = usual;
     uint64_t timeout_us = node->settings.timeout_ms * (uint64_t) 1000;
     char name[32];
@@ -79,7 +90,8 @@ static void s_send (sim_t *sim, lock_call_t call, op_t op, request_t *request)
     GIVE (request, request, key, names_lock (call.key, name, sizeof name));
     if (call.kind == CALL_WRITE)
         side_requests_limit (sim, node, request);
-    call.view = (lock_view_t){.sent_us = sim->now_us, .floor = sim->locks->keys[call.key].reported};
+    call.view = (lock_view_t){.sent_us = sim->now_us,
+                              .floor = linearizable_history (sim)->keys[call.key].reported};
     call.status = STATUS_NO_NODE;
     call.node = node;
     self->calls = memory_grow (self->calls, self->calls_count, sizeof *self->calls);
@@ -113,7 +125,7 @@ static void s_read (sim_t *sim, unsigned client, unsigned key, call_kind_t kind)
 static void s_try (sim_t *sim, unsigned client, unsigned key, unsigned number)
 {
     static const op_t ops[] = {OP_WRITE, OP_PUT, OP_DELETE, OP_WRITE, OP_PUT, OP_ADD, OP_DELETE};
-    lock_write_t *write = &sim->locks->keys[key].writes[number];
+    lock_write_t *write = &linearizable_history (sim)->keys[key].writes[number];
     uint8_t id[LIMIT_PUT_ID_BYTES] = {(uint8_t) number};
     op_t op = ops[write->kind];
     request_t request = {0};
@@ -137,7 +149,7 @@ static void s_try (sim_t *sim, unsigned client, unsigned key, unsigned number)
     if (write->merges)
         GIVE (request, &request, merge, true);
     if (write->kind == LOCK_PLAIN_DELETE || write->merges)
-        GIVE (request, &request, context, bytes_lend (sim->lock_clients->items[client].context));
+        GIVE (request, &request, context, bytes_lend (s_self (sim)->items[client].context));
     if (write->kind < LOCK_PLAIN_PUT)
         GIVE (request, &request, if_unchanged, bytes_view (write->basis.tag, LIMIT_TAG_BYTES));
     else
@@ -153,7 +165,7 @@ static void s_try (sim_t *sim, unsigned client, unsigned key, unsigned number)
 /*  Sends a new write that is based on the reply to `call`. */
 static void s_write (sim_t *sim, lock_call_t call, lock_kind_t kind)
 {
-    lock_key_t *key = &sim->locks->keys[call.key];
+    lock_key_t *key = &linearizable_history (sim)->keys[call.key];
     lock_write_t write = {
         .kind = kind, .basis = call.view, .sent_us = sim->now_us, .floor = key->reported};
     for (unsigned i = 0; i < key->count; i++)
@@ -181,27 +193,28 @@ static lock_kind_t s_draw_kind (sim_t *sim, const lock_call_t *call)
         [USE_MIXED] = {LOCK_PUT, LOCK_PUT, LOCK_DELETE, LOCK_PLAIN_PUT, LOCK_PLAIN_PUT,
                        LOCK_PLAIN_INCREMENT, LOCK_PLAIN_DELETE},
         [USE_LEASE] = {LOCK_RENEW, LOCK_RENEW, LOCK_RENEW, LOCK_DELETE}};
-    lock_kind_t kind = kinds[s_use (sim, call->key)][rng_below (&sim->lock_clients->rng, 8)];
+    lock_kind_t kind = kinds[s_use (sim, call->key)][rng_below (&s_self (sim)->rng, 8)];
     bool vain = (kind == LOCK_RENEW && call->view.shown == 0) ||
                 (kind == LOCK_PLAIN_DELETE && call->kind == CALL_WRITE);
     return vain ? LOCK_REPLACE : kind;
 }
 
-/*  The last write of a key is left for lock_clients_finish. */
+/*  The last write of a key is left for s_finish. */
 static bool s_is_full (const sim_t *sim, unsigned key)
 {
-    return sim->locks->keys[key].count >= LOCK_WRITES_COUNT - 1;
+    return linearizable_history (sim)->keys[key].count >= LOCK_WRITES_COUNT - 1;
 }
 
 static void s_rest (sim_t *sim, unsigned client)
 {
-    lock_clients_t *self = sim->lock_clients;
+    lock_clients_t *self = s_self (sim);
     if (self->burst_us <= sim->now_us) {
         self->burst_us = sim->now_us + scenario_wait (&self->rng, 8 * side_requests_pace_us (sim));
-        if (s_is_full (sim, sim->locks->used - 1) || s_one_in (sim, 16))
+        if (s_is_full (sim, linearizable_history (sim)->used - 1) || s_one_in (sim, 16))
             linearizable_open_key (sim);
-        self->key = s_one_in (sim, 4) ? (unsigned) rng_below (&self->rng, sim->locks->used)
-                                      : sim->locks->used - 1;
+        self->key = s_one_in (sim, 4)
+                        ? (unsigned) rng_below (&self->rng, linearizable_history (sim)->used)
+                        : linearizable_history (sim)->used - 1;
     }
     self->items[client].busy = false;
     s_wake (sim, client, self->burst_us - sim->now_us + scenario_magnitude (&self->rng, 10, 20000));
@@ -212,17 +225,18 @@ static bool s_succeeded (const lock_call_t *call)
     return call->status == STATUS_OK || (call->status == STATUS_NOT_FOUND && call->tries == 0);
 }
 
-void lock_clients_act (sim_t *sim, uint32_t client, uint64_t generation)
+static void s_act (sim_t *sim, const action_t *action)
 {
-    lock_clients_t *self = sim->lock_clients;
-    if (self->items[client].generation != generation || sim->clients_left == 0)
+    uint32_t client = action->who;
+    lock_clients_t *self = s_self (sim);
+    if (self->items[client].generation != action->life || sim->clients_left == 0)
         return;
     if (!self->items[client].busy) {
         s_read (sim, client, self->key, CALL_DECIDED);
         return;
     }
     lock_call_t call = self->calls[self->items[client].call];
-    const lock_write_t *write = &sim->locks->keys[call.key].writes[call.number];
+    const lock_write_t *write = &linearizable_history (sim)->keys[call.key].writes[call.number];
     bool conditional = call.kind == CALL_WRITE && write->kind < LOCK_PLAIN_PUT;
     bool goes_on =
         call.kind == CALL_DECIDED || (conditional && !write->merges && s_one_in (sim, 4));
@@ -259,7 +273,7 @@ static void s_learn (sim_t *sim, lock_call_t *call, const get_reply_t *got)
         linearizable_read (sim, call->key, view, call->kind == CALL_DECIDED);
         return;
     }
-    const lock_write_t *write = &sim->locks->keys[call->key].writes[call->number];
+    const lock_write_t *write = &linearizable_history (sim)->keys[call->key].writes[call->number];
     view->sent_us = write->basis.sent_us;
     view->shown = (write->basis.shown & ~write->removes) | (uint64_t) (write->kind <= LOCK_PUT)
                                                                << call->number;
@@ -267,14 +281,14 @@ static void s_learn (sim_t *sim, lock_call_t *call, const get_reply_t *got)
     linearizable_acked (sim, call->key, call->number, got->revision);
 }
 
-bool lock_clients_have (bytes_t connection)
+static bool s_owns (bytes_t connection)
 {
     return connection.size == CONNECTION_BYTES;
 }
 
-void lock_clients_answer (sim_t *sim, bytes_t connection, bytes_t frame)
+static void s_answer (sim_t *sim, bytes_t connection, bytes_t frame)
 {
-    lock_clients_t *self = sim->lock_clients;
+    lock_clients_t *self = s_self (sim);
     size_t index = bytes_read_number (connection.data, connection.size);
     lock_call_t *call = &self->calls[index];
     lock_client_t *client = &self->items[call->client];
@@ -294,11 +308,11 @@ void lock_clients_answer (sim_t *sim, bytes_t connection, bytes_t frame)
     if (s_succeeded (call) && call->kind != CALL_INSPECT)
         s_learn (sim, call, &got);
     else if (status == STATUS_CHANGED &&
-             call->tries == sim->locks->keys[call->key].writes[call->number].tries)
+             call->tries == linearizable_history (sim)->keys[call->key].writes[call->number].tries)
         linearizable_refused (sim, call->key, call->number);
     else if (status == STATUS_UNAVAILABLE && call->kind == CALL_DECIDED)
-        voting_unavailable (sim, call->node, call->key, call->view.sent_us);
-    voting_check (sim);
+        chosen_writes_unavailable (sim, call->node, call->key, call->view.sent_us);
+    chosen_writes_check (sim, linearizable_history (sim));
     if (client->busy && client->call == index) {
         if (s_succeeded (call)) {
             bytes_clear (&client->context);
@@ -312,20 +326,20 @@ void lock_clients_answer (sim_t *sim, bytes_t connection, bytes_t frame)
 
 /* ---- start and end ---- */
 
-void lock_clients_start (sim_t *sim)
+static void s_start (sim_t *sim)
 {
-    sim->lock_clients = memory_new (1, sizeof *sim->lock_clients);
-    sim->locks = memory_new (1, sizeof *sim->locks);
-    rng_seed (&sim->lock_clients->rng, sim->plan.seed ^ 0x6c6f636b73);
+    workload_open (sim, &lock_clients_workload, sizeof (lock_clients_t));
+    linearizable_begin (sim);
+    rng_seed (&s_self (sim)->rng, sim->plan.seed ^ 0x6c6f636b73);
     linearizable_open_key (sim);
-    for (uint64_t i = scenario_between (&sim->lock_clients->rng, 2, CLIENTS_COUNT); i-- > 0;)
+    for (uint64_t i = scenario_between (&s_self (sim)->rng, 2, CLIENTS_COUNT); i-- > 0;)
         s_rest (sim, (unsigned) i);
 }
 
 /*  Returns the last call, once it has its reply or has timed out. */
 static lock_call_t s_await (sim_t *sim)
 {
-    const lock_clients_t *self = sim->lock_clients;
+    const lock_clients_t *self = s_self (sim);
     const lock_call_t *call = &self->calls[self->calls_count - 1];
     uint64_t until_us = sim->now_us + sim->plan.settings.timeout_ms * 1000ull + SIM_SLACK_US;
     while (call->status == STATUS_NO_NODE && !sim->failed && sim->now_us < until_us)
@@ -333,9 +347,9 @@ static lock_call_t s_await (sim_t *sim)
     return *call;
 }
 
-void lock_clients_finish (sim_t *sim)
+static void s_finish (sim_t *sim)
 {
-    for (unsigned key = 0; key < sim->locks->used && !sim->failed; key++) {
+    for (unsigned key = 0; key < linearizable_history (sim)->used && !sim->failed; key++) {
         lock_call_t call = {.status = STATUS_NO_NODE};
         for (unsigned i = 0; i < 2 * TRIES_MAX && call.status != STATUS_CHANGED &&
                              !(call.kind == CALL_WRITE && s_succeeded (&call));
@@ -352,20 +366,28 @@ void lock_clients_finish (sim_t *sim)
         }
         bool has_majority = 2 * membership_nodes (sim) > membership_replicas (sim);
         if (!s_succeeded (&call) && call.status != STATUS_CHANGED && has_majority &&
-            !sim->locks->keys[key].forfeit)
+            !linearizable_history (sim)->keys[key].forfeit)
             sim_fail (sim, "decides", "at rest, lock-%u is %s", key, status_name (call.status));
         s_read (sim, 0, key, CALL_INSPECT); /* Only a read finds a damaged record. */
         s_await (sim);
     }
 }
 
-void lock_clients_clear (sim_t *sim)
+static void s_clear (sim_t *sim)
 {
-    if (sim->lock_clients == NULL)
-        return;
     for (unsigned i = 0; i < CLIENTS_COUNT; i++)
-        bytes_clear (&sim->lock_clients->items[i].context);
-    free (sim->lock_clients->calls);
-    free (sim->lock_clients);
-    free (sim->locks);
+        bytes_clear (&s_self (sim)->items[i].context);
+    free (s_self (sim)->calls);
 }
+
+const workload_t lock_clients_workload = {
+    .name = "locks",
+    .options = {"busy"},
+    .has_expiring_keys = true,
+    .start = s_start,
+    .finish = s_finish,
+    .clear = s_clear,
+    .act = s_act,
+    .owns_connection = s_owns,
+    .answer = s_answer,
+};

@@ -8,20 +8,12 @@
 #ifndef CARTWHEEL_SIM_LOCK_CLIENTS_H
 #define CARTWHEEL_SIM_LOCK_CLIENTS_H
 
-#include "sim_state.h"
+#include "workload.h"
 
-/*  Starts the clients, which run until the story's own clients are done. */
-void lock_clients_start (sim_t *sim);
-void lock_clients_clear (sim_t *sim);
+/*  With this option, most writes to a key have one coordinator. */
+#define LOCKS_BUSY 1u
 
-/*  Handles an ACTION_LOCK. */
-void lock_clients_act (sim_t *sim, uint32_t client, uint64_t generation);
-
-/*  Returns true if the connection belongs to one of these clients. */
-bool lock_clients_have (bytes_t connection);
-void lock_clients_answer (sim_t *sim, bytes_t connection, bytes_t frame);
-
-/*  Reads and writes each key, after the faults have ended. */
-void lock_clients_finish (sim_t *sim);
+/*  The clients run until the main clients are done. After the faults, they read and write each key. */
+extern const workload_t lock_clients_workload;
 
 #endif

@@ -8,7 +8,9 @@
 #include "gateways.h"
 #include "messages/memory.h"
 #include "scarcity.h"
+#include "scenario_changes.h"
 #include "settle.h"
+#include "workload.h"
 
 #define SECOND_US UINT64_C (1000000)
 #define PAGES_COUNT 200u
@@ -44,7 +46,7 @@ typedef struct {
     bool shop;
 } visit_t;
 
-typedef struct neighbours {
+typedef struct {
     rng_t rng;
     const greed_t *greed;
     bool http;
@@ -56,10 +58,11 @@ typedef struct neighbours {
     uint8_t value[VALUE_MAX_BYTES];
 } neighbours_t;
 
-bool neighbours_direct (scenario_t *plan)
+static const workload_t s_workload;
+
+static neighbours_t *s_self (const sim_t *sim)
 {
-    plan->neighbours = scarcity_direct (plan);
-    return plan->neighbours;
+    return workload_state (sim, &s_workload);
 }
 
 static bool s_reads_pages (const neighbours_t *self)
@@ -72,7 +75,7 @@ static bool s_reads_pages (const neighbours_t *self)
 /*  Writes so many bytes, or reads if that is 0. */
 static void s_send (sim_t *sim, uint32_t gateway, bool shop, uint32_t key, uint32_t bytes)
 {
-    neighbours_t *self = sim->neighbours;
+    neighbours_t *self = s_self (sim);
     char name[32];
     uint32_t number = self->sent++;
     self->visits = memory_grow (self->visits, number, sizeof *self->visits);
@@ -89,7 +92,7 @@ static void s_send (sim_t *sim, uint32_t gateway, bool shop, uint32_t key, uint3
 
 static void s_visit (sim_t *sim, uint32_t gateway, bool shop)
 {
-    neighbours_t *self = sim->neighbours;
+    neighbours_t *self = s_self (sim);
     if (!s_reads_pages (self))
         s_send (sim, gateway, shop, self->sent, self->greed->bytes);
     else if (shop)
@@ -100,7 +103,7 @@ static void s_visit (sim_t *sim, uint32_t gateway, bool shop)
 
 static void s_listen (sim_t *sim, const gateway_news_t *news)
 {
-    neighbours_t *self = sim->neighbours;
+    neighbours_t *self = s_self (sim);
     uint32_t number = news->client / GATEWAY_TOKENS_COUNT;
     const visit_t visit = self->visits[number];
     if (!news->ends)
@@ -123,19 +126,19 @@ static void s_listen (sim_t *sim, const gateway_news_t *news)
 
 static void s_await_replies (sim_t *sim)
 {
-    for (unsigned i = 0; i < 6000 && sim->neighbours->open > 0; i++)
+    for (unsigned i = 0; i < 6000 && s_self (sim)->open > 0; i++)
         sim_pass (sim, sim->now_us + SECOND_US / 100, false);
-    if (sim->neighbours->open > 0)
-        sim_fail (sim, "answered", "%u requests get no reply", sim->neighbours->open);
+    if (s_self (sim)->open > 0)
+        sim_fail (sim, "answered", "%u requests get no reply", s_self (sim)->open);
 }
 
 /* ---- the acts ---- */
 
 static void s_prepare (sim_t *sim)
 {
-    const greed_t *greed = sim->neighbours->greed;
+    const greed_t *greed = s_self (sim)->greed;
     scenario_t *plan = &sim->plan;
-    for (uint32_t key = 0; s_reads_pages (sim->neighbours) && key < PAGES_COUNT; key++) {
+    for (uint32_t key = 0; s_reads_pages (s_self (sim)) && key < PAGES_COUNT; key++) {
         s_send (sim, OTHER, false, key, greed->bytes);
         s_await_replies (sim);
     }
@@ -153,7 +156,7 @@ static void s_prepare (sim_t *sim)
 /*  Returns the requests a second. */
 static uint32_t s_measure_capacity (sim_t *sim)
 {
-    neighbours_t *self = sim->neighbours;
+    neighbours_t *self = s_self (sim);
     self->measures = true;
     for (unsigned i = 0; i < WORKERS_COUNT; i++)
         s_visit (sim, OTHER, false);
@@ -168,7 +171,7 @@ static uint32_t s_measure_capacity (sim_t *sim)
 
 static void s_offer (sim_t *sim, uint64_t capacity, uint64_t length_s)
 {
-    neighbours_t *self = sim->neighbours;
+    neighbours_t *self = s_self (sim);
     for (uint64_t end_us = sim->now_us + length_s * SECOND_US;
          sim->now_us < end_us && !sim->failed;) {
         s_visit (sim, SHARED, self->sent % (TIMES * SHOP_SHARE + 1) == 0);
@@ -179,7 +182,7 @@ static void s_offer (sim_t *sim, uint64_t capacity, uint64_t length_s)
 
 static void s_play_burst (sim_t *sim, uint32_t capacity)
 {
-    neighbours_t *self = sim->neighbours;
+    neighbours_t *self = s_self (sim);
     self->first = UINT32_MAX;
     s_offer (sim, capacity, WARM_S);
     self->first = self->sent;
@@ -200,9 +203,9 @@ static void s_play_burst (sim_t *sim, uint32_t capacity)
     sim_measure (sim, "goodput", checker_class_grade_rate (percent, GOODPUT_PERCENT), "%s", text);
 }
 
-void neighbours_play (sim_t *sim)
+static void s_play (sim_t *sim)
 {
-    neighbours_t *self = sim->neighbours = memory_new (1, sizeof *self);
+    neighbours_t *self = workload_open (sim, &s_workload, sizeof *self);
     rng_seed (&self->rng, sim->plan.seed ^ 0x677265656479);
     self->http = sim->plan.seed % 2;
     self->greed = &s_greeds[sim->plan.seed / 2 % (sizeof s_greeds / sizeof *s_greeds)];
@@ -216,8 +219,17 @@ void neighbours_play (sim_t *sim)
     else
         s_play_burst (sim, capacity);
     gateways_stop (sim);
-    sim->neighbours = NULL;
     free (self->visits);
-    free (self);
+    workload_close (sim, &s_workload);
     settle_await_peace (sim);
+}
+
+static const workload_t s_workload = {.name = "neighbours", .at_rest = s_play};
+
+bool neighbours_direct (scenario_t *plan)
+{
+    if (!scarcity_plan (plan))
+        return false;
+    scenario_add (plan, &s_workload);
+    return true;
 }

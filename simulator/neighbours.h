@@ -18,7 +18,4 @@
 /*  Directs the story `neighbours`. */
 bool neighbours_direct (scenario_t *plan);
 
-/*  Call at rest. */
-void neighbours_play (sim_t *sim);
-
 #endif

@@ -158,8 +158,8 @@ void node_settings_init (sim_t *sim, node_t *self)
         s_configure (self, sim->plan.own);
     else
         s_invent (sim, self);
-    /* In other stories a lost disk never returns, and checkers/lost_disks.h counts its cost. */
-    self->settings.lose_data = !sim->plan.wrong_folders;
+    /* In most plans a lost disk never returns, and checkers/lost_disks.h counts its cost. */
+    self->settings.lose_data = !sim->plan.guards_last_copy;
 }
 
 void node_settings_clone (sim_t *sim, node_t *self, const node_t *original)

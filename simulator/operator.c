@@ -2,26 +2,18 @@
 #include "operator.h"
 
 #include "simulator/checkers/membership.h"
-#include "random_clients.h"
 #include "actors/replica/metadata_store.h"
 #include "core/ring.h"
 #include "disk_faults.h"
 #include "faults.h"
 #include "machine_faults.h"
-#include "split_brain.h"
-#include "cluster_merge.h"
-#include "duplicate_name.h"
 #include "sim_node.h"
-#include "double_removal.h"
 #include "simulator/checkers/ownership.h"
 #include "simulator/checkers/slot_table.h"
-#include "region_operator.h"
 #include "simulator/checkers/inventory.h"
 
-#define AGAIN_US 2000000u   /* until a command is repeated */
 #define PARTED_US 10000000u /* the longest partition during a command */
 #define MEMBERS_MIN 2u
-#define DISMISS_S 300u      /* for all members but one to leave */
 #define RETURN_US 60000000u /* for a removed node to learn of its removal */
 
 void operator_init (sim_t *sim)
@@ -36,6 +28,18 @@ void operator_clear (sim_t *sim)
     for (size_t i = 0; i < SIM_NODES; i++)
         if (sim->operator.dead_folders[i])
             store_destroy (&sim->operator.dead_folders[i]);
+}
+
+static const reconfig_t *s_plan (const sim_t *sim, const operator_command_t *command)
+{
+    return &sim->plan.reconfigs[command - sim->operator.commands];
+}
+
+/*  Returns the command's script, which has no functions if the plan gives none. */
+static const operator_script_t *s_script (const sim_t *sim, const operator_command_t *command)
+{
+    static const operator_script_t none = {0};
+    return s_plan (sim, command)->script != NULL ? s_plan (sim, command)->script : &none;
 }
 
 static void s_schedule (sim_t *sim, uint32_t reconfig, uint64_t delay_us)
@@ -55,12 +59,8 @@ void operator_start (sim_t *sim)
 
 /* ---- beginning ---- */
 
-static bool s_join (sim_t *sim, operator_command_t *command, const reconfig_t *plan)
+bool operator_join (sim_t *sim, operator_command_t *command)
 {
-    if (sim->plan.duplicate_name) {
-        duplicate_name_begin (sim);
-        return true;
-    }
     size_t i = 0;
     while (i < sim->plan.nodes_count && sim->nodes[i].standing != STANDING_OUT)
         i++;
@@ -69,9 +69,7 @@ static bool s_join (sim_t *sim, operator_command_t *command, const reconfig_t *p
     node_t *node = &sim->nodes[i];
     command->node = i;
     node->standing = STANDING_IN;
-    node->settings.join_manual = plan->manual;
-    if (plan->merges)
-        cluster_merge_prepare (sim, node);
+    node->settings.join_manual = s_plan (sim, command)->manual;
     sim_after (sim, 1, (action_t){.kind = ACTION_RESTART, .who = (uint32_t) i});
     return true;
 }
@@ -107,8 +105,6 @@ static bool s_leave (sim_t *sim, operator_command_t *command)
 /*  Ends a node for good. Returns false if that would lose one disk too many. */
 static bool s_lose_node (sim_t *sim, operator_command_t *command)
 {
-    if (sim->plan.double_removal)
-        return double_removal_begin (sim);
     node_t *node = s_draw_node (sim);
     if (membership_near (sim, node) <= MEMBERS_MIN || !disk_faults_may_lose (sim, node))
         return false;
@@ -134,10 +130,6 @@ static void s_cut (sim_t *sim, size_t index, uint64_t until_us)
 /*  Cuts a running node off until it is removed. */
 static bool s_expel (sim_t *sim, operator_command_t *command)
 {
-    if (sim->plan.split_brain) {
-        split_brain_begin (sim);
-        return true;
-    }
     node_t *node = s_draw_node (sim);
     command->node = node->index;
     s_cut (sim, node->index, UINT64_MAX);
@@ -151,16 +143,14 @@ static bool s_begin (sim_t *sim, uint32_t reconfig)
 {
     const reconfig_t *plan = &sim->plan.reconfigs[reconfig];
     operator_command_t *command = &sim->operator.commands[reconfig];
-    switch (command->kind) {
-    case RECONFIG_JOIN: command->begun = s_join (sim, command, plan); break;
-    case RECONFIG_LEAVE: command->begun = s_leave (sim, command); break;
-    case RECONFIG_REMOVE:
+    if (s_script (sim, command)->begin != NULL)
+        command->begun = s_script (sim, command)->begin (sim, command);
+    else if (command->kind == RECONFIG_JOIN)
+        command->begun = operator_join (sim, command);
+    else if (command->kind == RECONFIG_LEAVE)
+        command->begun = s_leave (sim, command);
+    else if (command->kind == RECONFIG_REMOVE)
         command->begun = plan->alive ? s_expel (sim, command) : s_lose_node (sim, command);
-        break;
-    case RECONFIG_REPLICAS:
-    case RECONFIG_RETURN:
-    case RECONFIG_COUNT: break;
-    }
     if (!command->begun)
         return false;
     trace_say (&sim->trace, sim->now_us, "the operator wishes: %s of node%zu",
@@ -173,40 +163,29 @@ static bool s_begin (sim_t *sim, uint32_t reconfig)
 
 /* ---- commands ---- */
 
-/*  Whether the command's node comes from a cluster of its own. */
-static bool s_merges (const sim_t *sim, const operator_command_t *command)
+request_spec_t operator_describe (sim_t *sim, const operator_command_t *command, const node_t **to)
 {
-    return sim->plan.reconfigs[command - sim->operator.commands].merges;
-}
-
-static void s_send_command (sim_t *sim, operator_command_t *command)
-{
-    const node_t *node = &sim->nodes[command->node], *to = node;
-    if (sim->plan.split_brain || sim->plan.duplicate_name) {
-        sim->plan.split_brain ? split_brain_send_commands (sim)
-                              : duplicate_name_send_commands (sim);
-        return;
-    }
-    if (sim->plan.double_removal) {
-        double_removal_send_commands (sim);
-        return;
-    }
+    const node_t *node = *to = &sim->nodes[command->node];
     request_spec_t spec = {.client = sim->plan.clients_count + 1, .change = NO_CHANGE};
     if (command->kind == RECONFIG_JOIN) {
         spec.op = OP_JOIN;
-        spec.merge = s_merges (sim, command);
         spec.seed = membership_first (sim)->settings.gossip;
         if (membership_first (sim) == node)
             spec.seed = membership_draw (sim, &sim->operator.rng)->settings.gossip;
-        if (spec.merge)
-            spec.seed = cluster_merge_host (sim, node)->settings.gossip;
     } else if (command->kind == RECONFIG_LEAVE)
         spec.op = OP_LEAVE;
     else {
         spec.op = OP_REMOVE;
         spec.member = node->settings.name;
-        to = membership_draw (sim, &sim->operator.rng);
+        *to = membership_draw (sim, &sim->operator.rng);
     }
+    return spec;
+}
+
+void operator_send (sim_t *sim, operator_command_t *command)
+{
+    const node_t *to;
+    const request_spec_t spec = operator_describe (sim, command, &to);
     command->attempt = random_clients_send (sim, &spec, to);
 }
 
@@ -236,20 +215,12 @@ static bool s_all_know (const sim_t *sim, const node_t *node)
 static bool s_is_noted (sim_t *sim, const operator_command_t *command)
 {
     node_t *node = &sim->nodes[command->node];
-    if (sim->plan.split_brain)
-        return split_brain_is_over (sim);
-    if (sim->plan.duplicate_name)
-        return duplicate_name_is_over (sim);
-    if (sim->plan.double_removal)
-        return double_removal_is_over (sim);
-    if (s_merges (sim, command))
-        return node->standing >= STANDING_DEAD || cluster_merge_is_over (sim, node);
     if (command->kind == RECONFIG_JOIN) /* a node that is removed meanwhile does not join */
         return !node->settings.join_manual || node->view.cluster == sim->observed.cluster ||
                node->standing >= STANDING_DEAD;
     if (command->kind == RECONFIG_LEAVE)
         return node->standing == STANDING_LEFT;
-    if (sim->plan.reconfigs[command - sim->operator.commands].alive) {
+    if (s_plan (sim, command)->alive) {
         if (node->standing == STANDING_REMOVED && s_next_shard (sim, node) != NULL)
             return true;
         if (node->standing == STANDING_REMOVED)
@@ -268,8 +239,9 @@ static bool s_is_noted (sim_t *sim, const operator_command_t *command)
 /*  Likewise, but a removal goes on with the node's next shard, as `cartwheel remove` does. */
 static bool s_is_done (sim_t *sim, operator_command_t *command)
 {
-    bool each =
-        command->kind == RECONFIG_REMOVE && !sim->plan.split_brain && !sim->plan.double_removal;
+    if (s_script (sim, command)->is_over != NULL)
+        return s_script (sim, command)->is_over (sim, command);
+    bool each = command->kind == RECONFIG_REMOVE;
     while (s_is_noted (sim, command)) {
         const node_t *next = each ? s_next_shard (sim, &sim->nodes[command->node]) : NULL;
         if (next == NULL)
@@ -291,24 +263,11 @@ static void s_resize (sim_t *sim, uint32_t reconfig)
     spec.n = (uint8_t) scenario_between (rng, sim->plan.min_n, sim->plan.settings.n);
     random_clients_send (sim, &spec, membership_draw (sim, rng));
     sim->score.reconfigs[RECONFIG_REPLICAS]++;
-    uint64_t mean_us = sim->plan.purges ? 25 * AGAIN_US : AGAIN_US / 2;
+    uint64_t mean_us = sim->plan.purges ? 25 * OPERATOR_AGAIN_US : OPERATOR_AGAIN_US / 2;
     bool rival = rng_below (rng, 3) == 0;
     if (rival && sim->plan.gaps)
-        faults_part (sim, sim->now_us + AGAIN_US / 4);
+        faults_part (sim, sim->now_us + OPERATOR_AGAIN_US / 4);
     s_schedule (sim, reconfig, scenario_wait (rng, rival ? 1000 : mean_us));
-}
-
-/*  Tells a node to leave, or to stay. It leaves for good when the faults end. */
-static void s_waver (sim_t *sim, uint32_t reconfig)
-{
-    request_t request = {0};
-    GIVE_ADMIN (&request, cancel, rng_below (&sim->operator.rng, 2) == 0);
-    const request_spec_t spec = {.client = sim->plan.clients_count + 1,
-                                 .op = OP_LEAVE,
-                                 .change = NO_CHANGE,
-                                 .rest = &request};
-    random_clients_send (sim, &spec, &sim->nodes[sim->operator.commands[reconfig].node]);
-    s_schedule (sim, reconfig, scenario_wait (&sim->operator.rng, AGAIN_US / 4));
 }
 
 void operator_act (sim_t *sim, uint32_t reconfig, uint64_t generation)
@@ -316,8 +275,9 @@ void operator_act (sim_t *sim, uint32_t reconfig, uint64_t generation)
     operator_command_t *command = &sim->operator.commands[reconfig];
     if (command->generation != generation || command->done)
         return;
-    if (command->kind == RECONFIG_REPLICAS && sim->plan.regions_count > 0) {
-        uint64_t delay_us = region_operator_act (sim, command);
+    const operator_script_t *script = s_script (sim, command);
+    if (script->act != NULL) {
+        uint64_t delay_us = script->act (sim, command);
         if (delay_us > 0)
             s_schedule (sim, reconfig, delay_us);
         return;
@@ -329,18 +289,19 @@ void operator_act (sim_t *sim, uint32_t reconfig, uint64_t generation)
     if (!command->begun && (sim->healed || !s_begin (sim, reconfig))) {
         command->done = sim->healed || command->kind != RECONFIG_REMOVE;
         if (!command->done)
-            s_schedule (sim, reconfig, AGAIN_US);
+            s_schedule (sim, reconfig, OPERATOR_AGAIN_US);
         return;
     }
     command->done = s_is_done (sim, command);
     if (command->done)
         return;
-    if (sim->plan.retreats && command->kind == RECONFIG_LEAVE && !sim->healed) {
-        s_waver (sim, reconfig);
-        return;
-    }
-    s_send_command (sim, command);
-    s_schedule (sim, reconfig, (uint64_t) sim->plan.settings.timeout_ms * 1000 + AGAIN_US);
+    uint64_t delay_us = 0;
+    if (script->send != NULL)
+        delay_us = script->send (sim, command);
+    else
+        operator_send (sim, command);
+    uint64_t usual_us = (uint64_t) sim->plan.settings.timeout_ms * 1000 + OPERATOR_AGAIN_US;
+    s_schedule (sim, reconfig, delay_us > 0 ? delay_us : usual_us);
 }
 
 /*  A member is forgotten if only a lost node knew it, until it returns. A leaving node counts
@@ -359,10 +320,11 @@ static void s_forget (sim_t *sim, node_t *node)
 
 void operator_receive (sim_t *sim, uint32_t attempt, status_t status)
 {
-    for (size_t i = 0; i < sim->plan.reconfigs_count && !sim->plan.split_brain; i++) {
+    for (size_t i = 0; i < sim->plan.reconfigs_count; i++) {
         const operator_command_t *command = &sim->operator.commands[i];
         if (command->begun && !command->done && command->attempt == attempt &&
-            command->kind == RECONFIG_REMOVE && status == STATUS_BAD_REQUEST)
+            command->kind == RECONFIG_REMOVE && s_script (sim, command)->send == NULL &&
+            status == STATUS_BAD_REQUEST)
             s_forget (sim, &sim->nodes[command->node]);
     }
 }
@@ -445,7 +407,7 @@ void operator_dismiss (sim_t *sim)
         sim->nodes[i].standing = STANDING_LEAVING;
         random_clients_send (sim, &spec, &sim->nodes[i]);
     }
-    for (unsigned spent = 0; spent < DISMISS_S && leaving > 1 && !sim->failed; spent++) {
+    for (unsigned spent = 0; spent < OPERATOR_DISMISS_S && leaving > 1 && !sim->failed; spent++) {
         sim_pass (sim, sim->now_us + 1000000, false);
         leaving = 0;
         for (size_t i = 0; i < sim->plan.nodes_count; i++)
@@ -456,25 +418,4 @@ void operator_dismiss (sim_t *sim)
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         if (sim->nodes[i].standing == STANDING_LEAVING)
             sim->nodes[i].standing = STANDING_IN;
-}
-
-void operator_shrink (sim_t *sim)
-{
-    const request_spec_t spec = {
-        .client = sim->plan.clients_count + 1, .op = OP_REPLICAS, .change = NO_CHANGE, .n = 1};
-    size_t surplus = SIZE_MAX;
-    for (unsigned spent = 0; spent < DISMISS_S && surplus > 0 && !sim->failed; spent++) {
-        if (membership_replicas (sim) != 1)
-            random_clients_send (sim, &spec, membership_first (sim));
-        sim_pass (sim, sim->now_us + 1000000, false);
-        surplus = 0;
-        for (size_t place = 0; place < slot_table_places (sim); place++) {
-            const slot_t *row = &sim->observed.now[place];
-            surplus += row->version != 0 && row_stage (row) != STAGE_CLOSED &&
-                       (row_changes (row) || membership_vacant (sim, place));
-        }
-    }
-    if (surplus > 0)
-        sim_fail (sim, "one-stays",
-                  "the last member is to have n = 1, and %zu other slots are not closed", surplus);
 }

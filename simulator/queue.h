@@ -30,9 +30,7 @@ typedef enum {
     ACTION_BEAT,     /* the monitor of node `who` reports on the machine */
     ACTION_RESTART,  /* node `who` starts again */
     ACTION_CLIENT,   /* client `who` continues, if its generation is still `life` */
-    ACTION_LOCK,     /* as ACTION_CLIENT, for lock_clients.h */
-    ACTION_REDIS,    /* as ACTION_CLIENT, for redis_clients.h */
-    ACTION_GATEWAY,  /* gateway `who` has an event, if its process is `life` */
+    ACTION_WORKLOAD, /* `workload` acts, and gives the other fields their meaning */
     ACTION_REPLY,    /* `letter` reaches its client */
     ACTION_DEADLINE, /* attempt `life` must have been answered */
     ACTION_PROOF,    /* the second process of a node must have ended */
@@ -50,6 +48,7 @@ typedef struct {
     uint32_t what;
     uint64_t life;
     letter_t *letter;
+    const struct workload *workload;
 } action_t;
 
 typedef struct {

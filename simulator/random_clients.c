@@ -15,7 +15,7 @@
 #include "simulator/checkers/open_regions.h"
 #include "simulator/checkers/read_quorum.h"
 #include "simulator/checkers/stores.h"
-#include "trial_clients.h"
+#include "workload.h"
 #include "names.h"
 
 #define LONG_TTL_S 100000u /* no run takes so long */
@@ -179,14 +179,14 @@ static void s_spoil (sim_t *sim, const request_spec_t *spec, request_t *request,
     }
 }
 
-/*  Whether the request has the quorum `each`. The strict writes of the shop do, so that its
+/*  Whether the request has the quorum `each`. A strict `own_write` has, so that its workload's
  *  checkers hold in all regions. */
 static bool s_draw_each (sim_t *sim, const request_spec_t *spec)
 {
     if (sim->plan.regions_count == 0 || sim->plan.plot == PLOT_BACKLOG ||
         !(spec->op == OP_GET || spec->op == OP_KEYS || history_is_write (spec->op)))
         return false;
-    return (spec->shop_write > 0 && spec->strict) || rng_below (&sim->rng_clients, 4) == 0;
+    return (spec->own_write > 0 && spec->strict) || rng_below (&sim->rng_clients, 4) == 0;
 }
 
 static bytes_t s_frame (sim_t *sim, const request_spec_t *spec, const node_t *node, uint64_t number)
@@ -224,7 +224,7 @@ uint32_t random_clients_send (sim_t *sim, const request_spec_t *spec, const node
                  .fields = spec->fields,
                  .times = spec->times,
                  .newest = spec->newest,
-                 .shop_write = spec->shop_write,
+                 .own_write = spec->own_write,
                  .change = spec->mistake ? NO_CHANGE : spec->change,
                  .add = spec->add,
                  .expects = s_expected[spec->mistake],
@@ -378,7 +378,7 @@ static request_spec_t s_draw_request (sim_t *sim, uint32_t client)
     spec.key = (uint32_t) rng_below (&self->rng, sim->plan.keys_count);
     spec.timeout_ms = scenario_patient (&sim->plan) ? 0 : timeouts[rng_below (&self->rng, 6)];
     spec.strict = rng_below (&self->rng, 2) == 0 || sim->plan.expires;
-    spec.explain = rng_below (&self->rng, 4) == 0 || sim->plan.bridged;
+    spec.explain = rng_below (&self->rng, 4) == 0 || sim->plan.partial_cuts;
     const knowledge_t *basis = history_recall (&sim->history, &self->rng, spec.key, client);
     uint64_t dice = rng_below (&self->rng, 100);
     if (dice < 45) {
@@ -494,8 +494,8 @@ static void s_again (sim_t *sim, uint32_t client)
 
 void random_clients_act (sim_t *sim, uint32_t client)
 {
-    if (sim->users)
-        sim->users->act (sim, client);
+    if (sim->main_clients)
+        sim->main_clients->act (sim, client);
     else if (sim->clients[client].state == CLIENT_WAITING)
         s_again (sim, client);
     else
@@ -559,11 +559,11 @@ void random_clients_answer (sim_t *sim, const node_t *node, bytes_t connection, 
     }
     replies_check (sim, index, frame);
     if (attempt->change != NO_CHANGE && replies_status (frame) == STATUS_OK) {
-        if (index % (sim->users ? 64 : 4) == 0) /* copying every disk is slow */
+        if (index % (sim->main_clients ? 64 : 4) == 0) /* copying every disk is slow */
             stores_check_durable (sim, attempt);
         faults_acknowledged (sim);
     }
-    if (attempt->add + attempt->shop_write > 0 && replies_status (frame) == STATUS_OK)
+    if (attempt->add + attempt->own_write > 0 && replies_status (frame) == STATUS_OK)
         faults_acknowledged (sim);
     if (!sim->healed && scenario_chance (&sim->rng_network, sim->plan.rate[FAULT_LOSS] / 4))
         return; /* the client's connection broke */
@@ -591,8 +591,8 @@ void random_clients_receive (sim_t *sim, const letter_t *letter)
         sim->answer = bytes_copy (letter->frame.data, letter->frame.size);
         sim->answered = true;
         self->state = CLIENT_IDLE;
-    } else if (sim->users)
-        sim->users->receive (sim, index, status, letter->frame);
+    } else if (sim->main_clients)
+        sim->main_clients->receive (sim, index, status, letter->frame);
     else if (status == STATUS_UNKNOWN || status == STATUS_OVERLOADED ||
              status == STATUS_UNAVAILABLE)
         s_again (sim, attempt->client);

@@ -35,7 +35,7 @@ typedef struct {
     uint32_t add;             /* its number in counter_clients_t, plus one; 0: none */
     int64_t amount;           /* of add */
     bytes_t ticket;           /* of add */
-    uint32_t shop_write;      /* its number in shop_key_t, plus one; 0: none */
+    uint32_t own_write;       /* its number in shop_key_t, plus one; 0: none */
     const request_t *rest;    /* the fields of such a write, or the `only` of a get */
     int mistake;              /* mistake_t of random_clients.c; 0: none */
 } request_spec_t;

@@ -9,8 +9,10 @@
 #include "gateways.h"
 #include "messages/memory.h"
 #include "names.h"
+#include "scenario_changes.h"
 #include "settle.h"
 #include "simulator/checkers/one_redis.h"
+#include "workload.h"
 
 #define SECOND_US UINT64_C (1000000)
 #define GATEWAYS_COUNT 3u
@@ -23,7 +25,7 @@
 #define SALE_PERCENT 10u /* of the capacity */
 #define NUMBERS_COUNT 4096u
 
-typedef struct redis_burst {
+typedef struct {
     rng_t rng;
     uint32_t keys;    /* Each command but those of buyers has a new key. */
     uint32_t workers; /* Those with a lower number go on after a reply. */
@@ -35,13 +37,11 @@ typedef struct redis_burst {
     bool sold[ARTICLES_COUNT][NUMBERS_COUNT];
 } redis_burst_t;
 
-bool redis_burst_direct (scenario_t *plan)
+static const workload_t s_workload;
+
+static redis_burst_t *s_self (const sim_t *sim)
 {
-    if (plan->settings.policy != POLICY_SIBLINGS || plan->purges || !burst_direct (plan))
-        return false;
-    plan->burst = false;
-    plan->redis_burst = true;
-    return true;
+    return workload_state (sim, &s_workload);
 }
 
 /* ---- the clients ---- */
@@ -50,7 +50,7 @@ static void s_send (sim_t *sim, uint32_t client, const char *verb, uint32_t key,
 {
     char name[32];
     names_burst (key, name, sizeof name);
-    sim->redis_burst->open++;
+    s_self (sim)->open++;
     gateways_send (sim, client < FIRST_BUYER ? 0 : client % GATEWAYS_COUNT, client, "%s %s%s", verb,
                    name, rest);
 }
@@ -64,7 +64,7 @@ static bool s_writes (const redis_burst_t *self, uint32_t client)
 /*  The key is missing, so the write costs the nodes about as much as the read. */
 static void s_work (sim_t *sim, uint32_t client)
 {
-    redis_burst_t *self = sim->redis_burst;
+    redis_burst_t *self = s_self (sim);
     s_send (sim, client, s_writes (self, client) ? "PERSIST" : "EXISTS", self->keys++, "");
 }
 
@@ -72,7 +72,7 @@ static void s_work (sim_t *sim, uint32_t client)
 static void s_check_number (sim_t *sim, uint32_t client, bytes_t reply)
 {
     int64_t number = one_redis_number (bytes_view (reply.data + 1, reply.size - 1));
-    bool *sold = &sim->redis_burst->sold[client % ARTICLES_COUNT][number % NUMBERS_COUNT];
+    bool *sold = &s_self (sim)->sold[client % ARTICLES_COUNT][number % NUMBERS_COUNT];
     if (*sold)
         sim_fail (sim, "one-redis", "two buyers get the number %" PRId64, number);
     *sold = true;
@@ -80,7 +80,7 @@ static void s_check_number (sim_t *sim, uint32_t client, bytes_t reply)
 
 static void s_listen (sim_t *sim, const gateway_news_t *news)
 {
-    redis_burst_t *self = sim->redis_burst;
+    redis_burst_t *self = s_self (sim);
     if (!news->ends)
         return;
     trace_bytes (&sim->trace, sim->now_us, news->reply, "client %u gets %.*s", news->client,
@@ -103,7 +103,7 @@ static void s_listen (sim_t *sim, const gateway_news_t *news)
 /*  Counts the replies of this time alone. */
 static void s_watch (sim_t *sim, uint64_t length_us)
 {
-    redis_burst_t *self = sim->redis_burst;
+    redis_burst_t *self = s_self (sim);
     self->served = self->failed = 0;
     sim_pass (sim, sim->now_us + length_us, false);
     trace_say (&sim->trace, sim->now_us, "burst: %u workers; %u commands are served, and %u fail",
@@ -113,7 +113,7 @@ static void s_watch (sim_t *sim, uint64_t length_us)
 /*  Adds workers, one after another. */
 static void s_grow (sim_t *sim, uint32_t workers, uint64_t apart_us)
 {
-    redis_burst_t *self = sim->redis_burst;
+    redis_burst_t *self = s_self (sim);
     while (self->workers < workers && self->workers < WORKERS_MAX_COUNT) {
         s_work (sim, self->workers++);
         sim_pass (sim, sim->now_us + apart_us, false);
@@ -122,7 +122,7 @@ static void s_grow (sim_t *sim, uint32_t workers, uint64_t apart_us)
 
 static void s_await_replies (sim_t *sim)
 {
-    redis_burst_t *self = sim->redis_burst;
+    redis_burst_t *self = s_self (sim);
     self->workers = 0;
     for (unsigned i = 0; i < 600 && self->open > 0; i++)
         sim_pass (sim, sim->now_us + SECOND_US / 10, false);
@@ -134,15 +134,15 @@ static void s_await_replies (sim_t *sim)
 
 static uint32_t s_load_by_pool (sim_t *sim, uint32_t workers)
 {
-    sim->redis_burst->workers = workers;
+    s_self (sim)->workers = workers;
     s_watch (sim, 2 * SECOND_US);
-    return sim->redis_burst->failed;
+    return s_self (sim)->failed;
 }
 
 /*  Returns the reads that the cluster serves in a second. */
 static uint32_t s_play_pool (sim_t *sim)
 {
-    redis_burst_t *self = sim->redis_burst;
+    redis_burst_t *self = s_self (sim);
     s_grow (sim, FIRST_WORKERS_COUNT, SECOND_US / 100);
     s_watch (sim, SECOND_US);
     uint32_t capacity = self->served;
@@ -174,7 +174,7 @@ static uint32_t s_play_pool (sim_t *sim)
 /*  Sends so many visitors a second. */
 static void s_visit (sim_t *sim, uint32_t rate, uint64_t length_us)
 {
-    redis_burst_t *self = sim->redis_burst;
+    redis_burst_t *self = s_self (sim);
     for (uint64_t end_us = sim->now_us + length_us; sim->now_us < end_us && !sim->failed;) {
         if (self->visitors < FIRST_BUYER)
             s_work (sim, self->visitors++);
@@ -185,7 +185,7 @@ static void s_visit (sim_t *sim, uint32_t rate, uint64_t length_us)
 /*  Returns how many of its commands have failed, or lack a reply a second after the last one. */
 static uint32_t s_load_lightly (sim_t *sim, uint32_t rate)
 {
-    redis_burst_t *self = sim->redis_burst;
+    redis_burst_t *self = s_self (sim);
     self->light_served = 0;
     uint32_t first = self->first_light = self->visitors;
     s_visit (sim, rate, SECOND_US / 2);
@@ -195,7 +195,7 @@ static uint32_t s_load_lightly (sim_t *sim, uint32_t rate)
 
 static void s_play_readers (sim_t *sim, uint32_t capacity)
 {
-    redis_burst_t *self = sim->redis_burst;
+    redis_burst_t *self = s_self (sim);
     uint32_t light = 1 + capacity / LIGHT_SHARE;
     s_visit (sim, 3 * capacity, 5 * SECOND_US);
     if (self->open < capacity)
@@ -208,7 +208,7 @@ static void s_play_readers (sim_t *sim, uint32_t capacity)
 
 static void s_play_sale (sim_t *sim, uint32_t capacity)
 {
-    redis_burst_t *self = sim->redis_burst;
+    redis_burst_t *self = s_self (sim);
     uint64_t times = scenario_between (&self->rng, 1, 3); /* A put costs more than a read. */
     uint32_t client = FIRST_BUYER;
     for (uint64_t end_us = sim->now_us + SALE_US; sim->now_us < end_us && !sim->failed;) {
@@ -226,9 +226,9 @@ static void s_play_sale (sim_t *sim, uint32_t capacity)
     s_await_replies (sim);
 }
 
-void redis_burst_play (sim_t *sim)
+static void s_play (sim_t *sim)
 {
-    redis_burst_t *self = sim->redis_burst = memory_new (1, sizeof *self);
+    redis_burst_t *self = workload_open (sim, &s_workload, sizeof *self);
     rng_seed (&self->rng, sim->plan.seed ^ 0x7065616b);
     self->keys = ARTICLES_COUNT;
     self->visitors = WORKERS_MAX_COUNT;
@@ -241,8 +241,22 @@ void redis_burst_play (sim_t *sim)
         s_play_sale (sim, capacity);
     }
     gateways_stop (sim);
-    free (self);
-    sim->redis_burst = NULL;
+    workload_close (sim, &s_workload);
     sim_pass (sim, sim->now_us + 5 * SECOND_US, false);
     settle_await_peace (sim);
+}
+
+/*  The replies to its native puts are ignored. */
+static const workload_t s_workload = {
+    .name = "redis-burst",
+    .at_rest = s_play,
+    .owns_connection = burst_has,
+};
+
+bool redis_burst_direct (scenario_t *plan)
+{
+    if (plan->settings.policy != POLICY_SIBLINGS || plan->purges || !burst_plan (plan))
+        return false;
+    scenario_add (plan, &s_workload);
+    return true;
 }

@@ -20,7 +20,4 @@
 /*  Directs the story `redis-burst`. */
 bool redis_burst_direct (scenario_t *plan);
 
-/*  Call at rest. */
-void redis_burst_play (sim_t *sim);
-
 #endif

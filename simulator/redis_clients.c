@@ -10,11 +10,14 @@
 #include "gateways.h"
 #include "messages/memory.h"
 #include "names.h"
+#include "operator.h"
 #include "redis_requests.h"
+#include "scenario_changes.h"
 #include "side_requests.h"
 #include "simulator/checkers/membership.h"
 #include "simulator/checkers/one_redis.h"
 #include "simulator/checkers/replies.h"
+#include "workload.h"
 
 #define BURST_COUNT 3u      /* commands of each client */
 #define CONNECTION_BYTES 5u /* Each kind of client has another length. */
@@ -49,7 +52,7 @@ typedef struct {
     open; /* also those of the connections that it has closed */
 } redis_client_t;
 
-typedef struct redis_clients {
+typedef struct {
     rng_t rng;
     redis_client_t items[REDIS_CLIENTS_COUNT];
     uint64_t burst_us; /* The clients that rest begin again together, at this time. */
@@ -58,25 +61,45 @@ typedef struct redis_clients {
     bool relaxed;      /* The tally is a key of --sessions, so all its writes merge. */
 } redis_clients_t;
 
+bool redis_clients_use_all_types (const scenario_t *plan)
+{
+    return scenario_has_option (plan, &redis_clients_workload, REDIS_ALL_TYPES);
+}
+
+/*  Returns true if a script of the operator cuts links or ends nodes. */
+static bool s_is_disrupted (const scenario_t *plan)
+{
+    for (size_t i = 0; i < plan->reconfigs_count; i++)
+        if (plan->reconfigs[i].script != NULL && plan->reconfigs[i].script->disrupts)
+            return true;
+    return false;
+}
+
+static redis_clients_t *s_self (const sim_t *sim)
+{
+    return workload_state (sim, &redis_clients_workload);
+}
+
 static bool s_one_in (sim_t *sim, uint64_t count)
 {
-    return rng_below (&sim->redis_clients->rng, count) == 0;
+    return rng_below (&s_self (sim)->rng, count) == 0;
 }
 
 static uint32_t s_index (const sim_t *sim, const redis_client_t *client)
 {
-    return (uint32_t) (client - sim->redis_clients->items);
+    return (uint32_t) (client - s_self (sim)->items);
 }
 
 static uint32_t s_gateway (const sim_t *sim, const redis_client_t *client)
 {
-    return s_index (sim, client) % sim->gateways->count;
+    return s_index (sim, client) % gateways_of (sim)->count;
 }
 
 static void s_wake (sim_t *sim, redis_client_t *client, uint64_t delay_us)
 {
     sim_after (sim, delay_us,
-               (action_t){.kind = ACTION_REDIS,
+               (action_t){.kind = ACTION_WORKLOAD,
+                          .workload = &redis_clients_workload,
                           .who = s_index (sim, client),
                           .life = ++client->generation});
 }
@@ -103,9 +126,9 @@ static void s_end (sim_t *sim, unsigned key, redis_command_t *command, redis_out
         text.data[i] = text.data[i] == '\n' ? ';' : text.data[i];
     redis_model_write_reply (&command->reply, &text);
     trace_say (&sim->trace, sim->now_us, "%s: command %td of %.6f by %u ends %s%s: %.*s", name,
-               command - sim->redis->keys[key].commands, (double) command->began_us / 1e6,
-               command->connection, outcomes[outcome], command->merged ? " and merged" : "",
-               (int) text.size, (const char *) text.data);
+               command - one_redis_history (sim)->keys[key].commands,
+               (double) command->began_us / 1e6, command->connection, outcomes[outcome],
+               command->merged ? " and merged" : "", (int) text.size, (const char *) text.data);
     buffer_clear (&text);
 }
 
@@ -113,14 +136,14 @@ static void s_end (sim_t *sim, unsigned key, redis_command_t *command, redis_out
 static void s_go_on (sim_t *sim, redis_client_t *client, const redis_command_t *last)
 {
     uint64_t max_us = s_has_failed (last) ? 1000000 : s_one_in (sim, 4) ? 20000 : 500;
-    s_wake (sim, client, scenario_magnitude (&sim->redis_clients->rng, 10, max_us));
+    s_wake (sim, client, scenario_magnitude (&s_self (sim)->rng, 10, max_us));
 }
 
 /* ---- native requests ---- */
 
 static const node_t *s_draw_node (sim_t *sim)
 {
-    rng_t *rng = &sim->redis_clients->rng;
+    rng_t *rng = &s_self (sim)->rng;
     if (sim->healed)
         return membership_draw (sim, rng);
     const node_t *node = &sim->nodes[rng_below (rng, sim->plan.nodes_count)];
@@ -148,19 +171,19 @@ static void s_ask_node (sim_t *sim, redis_client_t *client, op_t op)
     letter_t *letter = side_requests_letter (
         &request, client->generation * REDIS_CLIENTS_COUNT + s_index (sim, client),
         CONNECTION_BYTES);
-    sim_after (sim, scenario_between (&sim->redis_clients->rng, 10, 300),
+    sim_after (sim, scenario_between (&s_self (sim)->rng, 10, 300),
                (action_t){.kind = ACTION_ARRIVE, .who = (uint32_t) node->index, .letter = letter});
 }
 
-bool redis_clients_have (bytes_t connection)
+static bool s_owns (bytes_t connection)
 {
     return connection.size == CONNECTION_BYTES;
 }
 
-void redis_clients_answer (sim_t *sim, bytes_t connection, bytes_t frame)
+static void s_answer (sim_t *sim, bytes_t connection, bytes_t frame)
 {
     uint64_t number = bytes_read_number (connection.data, connection.size);
-    redis_client_t *client = &sim->redis_clients->items[number % REDIS_CLIENTS_COUNT];
+    redis_client_t *client = &s_self (sim)->items[number % REDIS_CLIENTS_COUNT];
     redis_command_t *command = client->native;
     status_t status = replies_status (frame);
     get_reply_t got; /* The reply to an add is decoded like that of a get. */
@@ -177,8 +200,8 @@ void redis_clients_answer (sim_t *sim, bytes_t connection, bytes_t frame)
     command->reply = (redis_reply_t){{exists ? value + got.count : REDIS_NIL}, 1};
     codec_clear (&get_reply_schema, &got);
     redis_outcome_t outcome = status == STATUS_UNAVAILABLE ? REDIS_VOID : command->outcome;
-    bool shows_all =
-        (sim->redis->keys[client->key].uses & ~(unsigned) REDIS_EXPIRY) == REDIS_STRING;
+    bool shows_all = (one_redis_history (sim)->keys[client->key].uses & ~(unsigned) REDIS_EXPIRY) ==
+                     REDIS_STRING;
     if ((status == STATUS_OK || status == STATUS_NOT_FOUND) && shows_all)
         outcome = command->at_rest ? REDIS_READ : REDIS_WRITTEN;
     s_end (sim, client->key, command, outcome);
@@ -204,7 +227,7 @@ static void s_note_merge (sim_t *sim, const open_command_t *open)
 {
     open->command->merged = true;
     if (open->key != REDIS_TALLY && open->command->wrote_us > 0)
-        one_redis_forfeit (&sim->redis->keys[open->key], open->command->began_us);
+        one_redis_forfeit (&one_redis_history (sim)->keys[open->key], open->command->began_us);
 }
 
 static void s_note_write (sim_t *sim, const open_command_t *open)
@@ -229,20 +252,20 @@ static bool s_is_calm (const scenario_t *plan)
             return false;
         nodes -= kind == RECONFIG_LEAVE;
     }
-    return scenario_calm (plan) && !plan->double_removal && !plan->duplicate_name &&
-           !plan->split_brain && nodes > settings->n / 2 && nodes >= MAX (settings->r, settings->w);
+    return scenario_calm (plan) && !s_is_disrupted (plan) && nodes > settings->n / 2 &&
+           nodes >= MAX (settings->r, settings->w);
 }
 
 static void s_check_merge (sim_t *sim, unsigned key, const gateway_news_t *news)
 {
     if (((news->merged || news->catching_up) && s_is_calm (&sim->plan)) ||
-        (news->merged && !sim->redis_clients->merges))
+        (news->merged && !s_self (sim)->merges))
         sim_fail (sim, "needless-merge", "a command on redis-%u has merged", key);
 }
 
 static void s_listen (sim_t *sim, const gateway_news_t *news)
 {
-    redis_client_t *client = &sim->redis_clients->items[news->client % REDIS_CLIENTS_COUNT];
+    redis_client_t *client = &s_self (sim)->items[news->client % REDIS_CLIENTS_COUNT];
     open_command_t *open = TAILQ_FIRST (&client->open);
     while (open && (open->command->connection != news->client || open->serial != news->serial))
         open = TAILQ_NEXT (open, link);
@@ -258,7 +281,7 @@ static void s_listen (sim_t *sim, const gateway_news_t *news)
         return;
     }
     s_check_merge (sim, open->key, news);
-    if (news->merged || (open->key == REDIS_TALLY && sim->redis_clients->relaxed && news->changed))
+    if (news->merged || (open->key == REDIS_TALLY && s_self (sim)->relaxed && news->changed))
         s_note_merge (sim, open);
     bool refused = bytes_begin (news->reply, bytes_text ("-TRYAGAIN ")) ||
                    bytes_begin (news->reply, bytes_text ("-NOPERM "));
@@ -279,7 +302,7 @@ static void s_listen (sim_t *sim, const gateway_news_t *news)
 /*  Pauses all nodes, so that commands wait for them. */
 static void s_stall (sim_t *sim)
 {
-    rng_t *rng = &sim->redis_clients->rng;
+    rng_t *rng = &s_self (sim)->rng;
     uint64_t until_us = sim->now_us + scenario_between (rng, 1000, STALL_MAX_US);
     trace_say (&sim->trace, sim->now_us, "all nodes are paused");
     sim->changed_us = sim->now_us;
@@ -295,7 +318,7 @@ static void s_stall (sim_t *sim)
 /*  Nothing tells whether the open writes of a killed gateway have merged. */
 static void s_kill (sim_t *sim, uint32_t gateway)
 {
-    redis_clients_t *self = sim->redis_clients;
+    redis_clients_t *self = s_self (sim);
     gateways_restart (sim, gateway);
     for (redis_client_t *one = self->items; one < self->items + REDIS_CLIENTS_COUNT; one++) {
         if (s_gateway (sim, one) != gateway)
@@ -313,16 +336,16 @@ static void s_kill (sim_t *sim, uint32_t gateway)
 /*  Pauses or kills a gateway, or pauses all nodes. */
 static void s_strike (sim_t *sim)
 {
-    redis_clients_t *self = sim->redis_clients;
-    uint32_t gateway = (uint32_t) rng_below (&self->rng, sim->gateways->count);
+    redis_clients_t *self = s_self (sim);
+    uint32_t gateway = (uint32_t) rng_below (&self->rng, gateways_of (sim)->count);
     fault_t fault = s_one_in (sim, 2) ? FAULT_PAUSE : FAULT_KILL;
     if (!sim->plan.on[fault] || sim->healed)
         return;
     sim->score.faults[fault]++;
     if (fault == FAULT_KILL)
         s_kill (sim, gateway);
-    else if (sim->plan.redis_types && !sim->plan.lasting && !sim->faults_paused &&
-             s_one_in (sim, 2))
+    else if (redis_clients_use_all_types (&sim->plan) && !sim->plan.lasting &&
+             !sim->faults_paused && s_one_in (sim, 2))
         s_stall (sim);
     else
         gateways_pause (sim, gateway, scenario_magnitude (&self->rng, 1000, PAUSE_MAX_US));
@@ -344,32 +367,34 @@ static void s_hang_up (sim_t *sim, redis_client_t *client)
 static void s_open_key (sim_t *sim)
 {
     unsigned uses = REDIS_STRING;
-    if (sim->plan.redis_types) /* After a wrong clock, no expiry time could be judged. */
-        uses = redis_requests_draw_uses (&sim->redis_clients->rng, sim->redis->used,
-                                         sim->redis->misled_us == 0);
+    if (redis_clients_use_all_types (
+            &sim->plan)) /* After a wrong clock, no expiry time could be judged. */
+        uses = redis_requests_draw_uses (&s_self (sim)->rng, one_redis_history (sim)->used,
+                                         one_redis_history (sim)->misled_us == 0);
     one_redis_open_key (sim, uses);
 }
 
-/*  The last commands of a key are left for redis_clients_finish. */
+/*  The last commands of a key are left for s_finish. */
 static bool s_is_full (const sim_t *sim, unsigned key)
 {
-    return sim->redis->keys[key].count >= REDIS_COMMANDS_COUNT - 1 - sim->plan.redis_types;
+    return one_redis_history (sim)->keys[key].count >=
+           REDIS_COMMANDS_COUNT - 1 - redis_clients_use_all_types (&sim->plan);
 }
 
 /*  Returns the key that gets the next commands, unless they are for the tally. */
 static unsigned s_newest_key (sim_t *sim)
 {
-    unsigned last = sim->redis->used - 1;
-    if (s_is_full (sim, last) || sim->redis->keys[last].forfeit_us < UINT64_MAX)
+    unsigned last = one_redis_history (sim)->used - 1;
+    if (s_is_full (sim, last) || one_redis_history (sim)->keys[last].forfeit_us < UINT64_MAX)
         s_open_key (sim);
-    return sim->redis->used - 1;
+    return one_redis_history (sim)->used - 1;
 }
 
 /*  Begins a command on the client's key. One for a gateway is appended to `lines`. */
 static redis_command_t *s_begin (sim_t *sim, redis_client_t *client, redis_request_t request,
                                  buffer_t *lines)
 {
-    redis_key_t *key = &sim->redis->keys[client->key];
+    redis_key_t *key = &one_redis_history (sim)->keys[client->key];
     redis_command_t *command = &key->commands[key->count++];
     *command = (redis_command_t){
         .request = request, .connection = client->connection, .began_us = sim->now_us};
@@ -402,12 +427,12 @@ static void s_send (sim_t *sim, redis_client_t *client, buffer_t *lines)
 /*  Begins one command or a pipeline. A pipeline goes on with the next key when its own is full. */
 static void s_begin_any (sim_t *sim, redis_client_t *client, buffer_t *lines)
 {
-    rng_t *rng = &sim->redis_clients->rng;
+    rng_t *rng = &s_self (sim)->rng;
     uint64_t count = !s_one_in (sim, 4)   ? 1
                      : s_one_in (sim, 12) ? PIPELINE_COUNT
                                           : scenario_between (rng, 2, 4);
     for (; count > 0 && !s_is_full (sim, client->key); count--) {
-        const redis_key_t *key = &sim->redis->keys[client->key];
+        const redis_key_t *key = &one_redis_history (sim)->keys[client->key];
         s_begin (sim, client, redis_requests_draw (rng, key, client->key), lines);
         if (count > 1 && s_is_full (sim, client->key))
             client->key = s_newest_key (sim);
@@ -418,7 +443,7 @@ static void s_begin_any (sim_t *sim, redis_client_t *client, buffer_t *lines)
 
 static void s_rest (sim_t *sim, redis_client_t *client)
 {
-    redis_clients_t *self = sim->redis_clients;
+    redis_clients_t *self = s_self (sim);
     if (self->burst_us <= sim->now_us) {
         self->burst_us = sim->now_us + scenario_wait (&self->rng, 8 * side_requests_pace_us (sim));
         unsigned newest = s_newest_key (sim);
@@ -429,10 +454,10 @@ static void s_rest (sim_t *sim, redis_client_t *client)
     s_wake (sim, client, self->burst_us - sim->now_us + scenario_magnitude (&self->rng, 10, 5000));
 }
 
-void redis_clients_act (sim_t *sim, uint32_t number, uint64_t generation)
+static void s_act (sim_t *sim, const action_t *action)
 {
-    redis_client_t *client = &sim->redis_clients->items[number];
-    if (client->generation != generation)
+    redis_client_t *client = &s_self (sim)->items[action->who];
+    if (client->generation != action->life)
         return;
     client->native = NULL; /* A node has not answered in time, if there is one. */
     if (client->awaited > 0)
@@ -448,19 +473,18 @@ void redis_clients_act (sim_t *sim, uint32_t number, uint64_t generation)
     client->left--;
     buffer_t lines;
     buffer_init (&lines, LIMIT_PEER_FRAME_BYTES);
-    const redis_key_t *key = &sim->redis->keys[client->key];
-    if (sim->plan.redis_types)
+    const redis_key_t *key = &one_redis_history (sim)->keys[client->key];
+    if (redis_clients_use_all_types (&sim->plan))
         s_begin_any (sim, client, &lines);
     else
-        s_begin (sim, client,
-                 redis_requests_draw_on_string (&sim->redis_clients->rng, key, client->key),
+        s_begin (sim, client, redis_requests_draw_on_string (&s_self (sim)->rng, key, client->key),
                  &lines);
     s_send (sim, client, &lines);
 }
 
 /* ---- start and end ---- */
 
-void redis_clients_start (sim_t *sim)
+static void s_start (sim_t *sim)
 {
     /* Without `each`, the writes of two regions have no order. */
     static const char *const options[] = {
@@ -469,14 +493,15 @@ void redis_clients_start (sim_t *sim)
         /* The last three are only for the clients of all types. */
         "--quorum each --timeout 3000", "--quorum each --sessions php=redis-0*",
         "--quorum each --sessions php=redis-*[13579] --exact redis-*[13579]"};
-    redis_clients_t *self = sim->redis_clients = memory_new (1, sizeof *self);
-    sim->redis = memory_new (1, sizeof *sim->redis);
+    redis_clients_t *self = workload_open (sim, &redis_clients_workload, sizeof *self);
+    one_redis_begin (sim, redis_clients_use_all_types (&sim->plan));
     rng_seed (&self->rng, sim->plan.seed ^ 0x7265646973);
-    for (size_t i = 0; sim->plan.clocks_differ && i < sim->plan.nodes_count; i++)
+    bool skewed = scenario_has_option (&sim->plan, &redis_clients_workload, REDIS_CLOCKS_DIFFER);
+    for (size_t i = 0; skewed && i < sim->plan.nodes_count; i++)
         clocks_set (&sim->nodes[i], ((int64_t) (sim->nodes[i].first % 3) - 1) * REDIS_SKEW_MS);
     size_t count = sizeof options / sizeof *options;
-    size_t choice =
-        sim->plan.redis_types ? rng_below (&self->rng, count) : sim->plan.seed / 2 % (count - 3);
+    size_t choice = redis_clients_use_all_types (&sim->plan) ? rng_below (&self->rng, count)
+                                                             : sim->plan.seed / 2 % (count - 3);
     size_t skipped = sim->plan.regions_count > 0 ? 0 : strlen (options[0]);
     self->merges = strstr (options[choice], "--no-merge") == NULL;
     self->relaxed = strstr (options[choice], "=redis-0") != NULL;
@@ -516,17 +541,21 @@ static void s_read_at_rest (sim_t *sim, redis_client_t *client, redis_request_t 
     read->left_proposal = one_redis_has_proposal (sim, client->key);
 }
 
-void redis_clients_finish (sim_t *sim)
+static void s_finish (sim_t *sim)
 {
-    redis_client_t *client = sim->redis_clients->items;
+    redis_client_t *client = s_self (sim)->items;
     for (unsigned i = 0; i < REDIS_CLIENTS_COUNT; i++)
         s_await (sim, &client[i]);
-    for (unsigned key = 0; sim->plan.redis_types && key < sim->redis->used && !sim->failed; key++) {
+    for (unsigned key = 0; redis_clients_use_all_types (&sim->plan) &&
+                           key < one_redis_history (sim)->used && !sim->failed;
+         key++) {
         client->key = key;
-        s_read_at_rest (sim, client, redis_requests_read_all (&sim->redis->keys[key], key));
+        s_read_at_rest (sim, client,
+                        redis_requests_read_all (&one_redis_history (sim)->keys[key], key));
     }
     gateways_stop (sim);
-    for (client->key = 0; client->key < sim->redis->used && !sim->failed; client->key++) {
+    for (client->key = 0; client->key < one_redis_history (sim)->used && !sim->failed;
+         client->key++) {
         s_read_at_rest (sim, client, (redis_request_t){{{.verb = REDIS_LOOK}}, 1});
         s_ask_node (sim, client, OP_INSPECT); /* Only a read finds a damaged record. */
     }
@@ -534,14 +563,25 @@ void redis_clients_finish (sim_t *sim)
     one_redis_check (sim);
 }
 
-void redis_clients_clear (sim_t *sim)
+static void s_clear (sim_t *sim)
 {
-    for (unsigned i = 0; sim->redis_clients != NULL && i < REDIS_CLIENTS_COUNT; i++)
-        for (open_command_t *open = TAILQ_FIRST (&sim->redis_clients->items[i].open), *next; open;
+    for (unsigned i = 0; i < REDIS_CLIENTS_COUNT; i++)
+        for (open_command_t *open = TAILQ_FIRST (&s_self (sim)->items[i].open), *next; open;
              open = next) {
             next = TAILQ_NEXT (open, link);
             free (open);
         }
-    free (sim->redis_clients);
-    free (sim->redis);
 }
+
+const workload_t redis_clients_workload = {
+    .name = "redis",
+    .options = {"all types", "clocks differ"},
+    .rank = 1,
+    .has_expiring_keys = true,
+    .start = s_start,
+    .finish = s_finish,
+    .clear = s_clear,
+    .act = s_act,
+    .owns_connection = s_owns,
+    .answer = s_answer,
+};

@@ -1,21 +1,39 @@
 /*  region_operator.c - see region_operator.h. */
 #include "region_operator.h"
 
+#include "disk_faults.h"
+#include "faults.h"
+#include "lock_clients.h"
+#include "random_clients.h"
+#include "redis_clients.h"
+#include "scenario_changes.h"
 #include "simulator/checkers/backlogs.h"
 #include "simulator/checkers/lags.h"
 #include "simulator/checkers/membership.h"
 #include "simulator/checkers/region_loss.h"
 #include "simulator/checkers/slot_table.h"
 #include "simulator/checkers/voting.h"
-#include "disk_faults.h"
-#include "faults.h"
-#include "random_clients.h"
 
 #define STEP_US 500000ull
 #define BACKLOG_STEP 6u
 #define SPREAD_US 300000000u
 #define REPLACE_US 40000000u
 #define SEESAW_US 6000000u /* Gossip finds a region down within this time. */
+
+typedef struct {
+    uint64_t seesaw_us; /* With REGIONS_SEESAW, the next cut or request is due at this time. */
+    const node_t *away; /* a node of the region that is cut off until `seesaw_us`, or NULL */
+} region_operator_t;
+
+static region_operator_t *s_self (const sim_t *sim)
+{
+    return workload_state (sim, &region_operator_workload);
+}
+
+static bool s_seesaws (const sim_t *sim)
+{
+    return scenario_has_option (&sim->plan, &region_operator_workload, REGIONS_SEESAW);
+}
 
 static void s_send (sim_t *sim, request_spec_t spec, const node_t *node)
 {
@@ -27,13 +45,15 @@ static void s_send (sim_t *sim, request_spec_t spec, const node_t *node)
 /*  Returns true if the operator chooses the deciding region this time. */
 static bool s_chooses (sim_t *sim, unsigned one_in)
 {
-    return (sim->plan.locks || sim->plan.redis) && rng_below (&sim->operator.rng, one_in) == 0;
+    return (scenario_has (&sim->plan, &lock_clients_workload) ||
+            scenario_has (&sim->plan, &redis_clients_workload)) &&
+           rng_below (&sim->operator.rng, one_in) == 0;
 }
 
 /*  Prefers a region that has missed decisions. */
 static void s_choose (sim_t *sim, request_t *request)
 {
-    const node_t *node = sim->regions.away;
+    const node_t *node = s_self (sim)->away;
     if (node == NULL)
         node = &sim->nodes[rng_below (&sim->operator.rng, sim->plan.regions_count)];
     GIVE_ADMIN (request, deciding, bytes_text (node->settings.region));
@@ -78,7 +98,7 @@ static void s_draw (sim_t *sim, unsigned none_in, uint8_t *n)
 static bool s_spread (sim_t *sim, const uint8_t *n)
 {
     uint64_t until_us = sim->now_us + SPREAD_US;
-    while ((sim->plan.plot != PLOT_RESIZE || sim->plan.seesaws) && !sim->failed) {
+    while ((sim->plan.plot != PLOT_RESIZE || s_seesaws (sim)) && !sim->failed) {
         if (membership_first (sim)->view.replication.time == 0)
             s_ask (sim, ~0u, n);
         else if (membership_whole (sim) && membership_shared (sim) && voting_is_settled (sim))
@@ -90,8 +110,11 @@ static bool s_spread (sim_t *sim, const uint8_t *n)
     return true;
 }
 
-void region_operator_spread (sim_t *sim)
+/*  Gives each region replicas before the load, unless the plot does that later. */
+static void s_prepare (sim_t *sim)
 {
+    if (sim->plan.regions_count == 0)
+        return;
     uint8_t n[LIMIT_REGIONS] = {0};
     s_draw (sim, 0, n);
     if (!s_spread (sim, n)) {
@@ -122,7 +145,7 @@ static uint64_t s_resize (sim_t *sim)
 static void s_seesaw (sim_t *sim)
 {
     rng_t *rng = &sim->operator.rng;
-    sim_regions_t *self = &sim->regions;
+    region_operator_t *self = s_self (sim);
     if (self->away == NULL) {
         self->away = &sim->nodes[rng_below (rng, sim->plan.regions_count)];
         self->seesaw_us = sim->now_us + scenario_between (rng, SEESAW_US, 2 * SEESAW_US);
@@ -247,23 +270,27 @@ static void s_make_backlog (sim_t *sim)
         sim->links[i][1].dead_until_us = sim->links[1][i].dead_until_us = until_us;
 }
 
-void region_operator_cut_zone (sim_t *sim)
+/*  Lets the load begin, and then cuts a distant zone off (checkers/backlogs.h). */
+static void s_play (sim_t *sim)
 {
+    if (!sim->plan.distant_zone)
+        return;
     sim->regions.begun_us = sim->now_us;
     sim_pass (sim, sim->now_us + BACKLOG_STEP * STEP_US, false);
     faults_cut_region (sim, &sim->nodes[0], sim->now_us + BACKLOGS_AWAY_US);
 }
 
-uint64_t region_operator_act (sim_t *sim, operator_command_t *command)
+/*  Also asks each member for its lags. The command is `begun` while the run must not come to rest. */
+static uint64_t s_act (sim_t *sim, operator_command_t *command)
 {
     plot_t plot = sim->plan.plot;
     if (plot != PLOT_BACKLOG || sim->healed) /* A backlog has too many keys to check often. */
         s_ask_lags (sim);
     if (sim->healed && !command->begun) /* Lags seldom reach 0 before the load has stopped. */
         return lags_are_open (sim) ? STEP_US : 0;
-    if (sim->plan.seesaws && sim->now_us >= sim->regions.seesaw_us)
+    if (s_seesaws (sim) && sim->now_us >= s_self (sim)->seesaw_us)
         s_seesaw (sim);
-    if (sim->plan.seesaws)
+    if (s_seesaws (sim))
         return STEP_US;
     if (plot == PLOT_RESIZE)
         return s_resize (sim);
@@ -280,3 +307,28 @@ uint64_t region_operator_act (sim_t *sim, operator_command_t *command)
                         (plot == PLOT_LOSS && s_lose (sim, command) && !lags_are_open (sim));
     return STEP_US;
 }
+
+static void s_create (sim_t *sim)
+{
+    workload_open (sim, &region_operator_workload, sizeof (region_operator_t));
+    lags_begin (sim);
+    if (sim->plan.plot == PLOT_BACKLOG)
+        backlogs_begin (sim);
+}
+
+static void s_after_load (sim_t *sim)
+{
+    if (sim->plan.plot == PLOT_BACKLOG && !sim->failed)
+        backlogs_check (sim);
+}
+
+const operator_script_t region_operator_script = {.act = s_act};
+
+const workload_t region_operator_workload = {
+    .name = "regions",
+    .options = {"seesaw"},
+    .create = s_create,
+    .prepare = s_prepare,
+    .play = s_play,
+    .after_load = s_after_load,
+};

@@ -5,16 +5,14 @@
 #ifndef CARTWHEEL_SIM_REGION_OPERATOR_H
 #define CARTWHEEL_SIM_REGION_OPERATOR_H
 
-#include "sim_state.h"
+#include "operator.h"
+#include "workload.h"
 
-/*  Gives each region replicas before the load, unless the plot does that later. */
-void region_operator_spread (sim_t *sim);
+/*  With this option, regions are cut off in turn, and the voters change as each cut ends. */
+#define REGIONS_SEESAW 1u
 
-/*  The operator's next step; also asks each member for its lags. The command is `begun` while the
- *  run must not come to rest. Returns the time until the next step; 0: there is none. */
-uint64_t region_operator_act (sim_t *sim, operator_command_t *command);
-
-/*  Lets the load begin, and then cuts the distant zone off (checkers/backlogs.h). */
-void region_operator_cut_zone (sim_t *sim);
+extern const workload_t region_operator_workload;
+/*  The script of the RECONFIG_REPLICAS of a plan with that workload. */
+extern const operator_script_t region_operator_script;
 
 #endif

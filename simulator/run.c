@@ -1,31 +1,18 @@
 /*  run.c - see run.h. */
 #include "run.h"
-#include "counter_clients.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
 #include "simulator/checkers/exemptions.h"
 #include "simulator/checkers/membership.h"
-#include "burst.h"
 #include "random_clients.h"
-#include "gateway_link.h"
-#include "gateways.h"
-#include "neighbours.h"
-#include "redis_burst.h"
-#include "redis_clients.h"
 #include "disk_faults.h"
 #include "settle.h"
-#include "shop_clients.h"
 #include "faults.h"
-#include "split_brain.h"
 #include "simulator/checkers/at_rest.h"
-#include "simulator/checkers/backlogs.h"
-#include "simulator/checkers/data_path.h"
 #include "simulator/checkers/lost_disks.h"
 #include "messages/memory.h"
-#include "duplicate_name.h"
-#include "lock_clients.h"
 #include "network.h"
 #include "sim_node.h"
 #include "operator.h"
@@ -33,15 +20,9 @@
 #include "stub_roles.h"
 #include "simulator/checkers/ownership.h"
 #include "simulator/checkers/remembered_writes.h"
-#include "region_operator.h"
-#include "scarcity.h"
-#include "scene.h"
-#include "secret_operator.h"
 #include "sick_node.h"
-#include "simulator/checkers/tokens.h"
-#include "turn_clients.h"
-#include "user_operator.h"
-#include "wrong_folders.h"
+#include "simulator/checkers/hooks.h"
+#include "workload.h"
 
 #define START_US 1000000000u /* machines have been running for a while */
 #define WALL_MS 1700000000000u
@@ -87,9 +68,7 @@ static void s_act (sim_t *self, action_t *action)
             random_clients_act (self, action->who);
         break;
     case ACTION_REPLY: random_clients_receive (self, action->letter); break;
-    case ACTION_LOCK: lock_clients_act (self, action->who, action->life); break;
-    case ACTION_REDIS: redis_clients_act (self, action->who, action->life); break;
-    case ACTION_GATEWAY: gateways_act (self, action); break;
+    case ACTION_WORKLOAD: action->workload->act (self, action); break;
     case ACTION_DEADLINE: random_clients_deadline (self, (uint32_t) action->life); break;
     case ACTION_RECONFIG: operator_act (self, action->who, action->life); break;
     case ACTION_PROOF: disk_faults_end_clone (self, action->life); break;
@@ -102,47 +81,50 @@ static void s_act (sim_t *self, action_t *action)
         sim_fail (self, "answered", "after %u actions nothing has come to rest", ACTIONS_MAX);
 }
 
-/*  A node halts. */
+static bool s_silences (const sim_t *self, const char *checker)
+{
+    for (size_t i = 0; i < self->workloads_count; i++) {
+        const workload_t *workload = self->workloads[i].table;
+        if (workload->silences != NULL && workload->silences (self, checker))
+            return true;
+    }
+    return false;
+}
+
 static void s_halted (sim_t *self, node_t *node)
 {
-    split_brain_halted (self, node);
-    duplicate_name_halted (self, node);
+    WORKLOADS_CALL (self, halted, node);
+}
+
+/*  Returns the workload that owns the connection, or NULL if it is one of random_clients.h. */
+static const workload_t *s_owner (const sim_t *self, bytes_t connection)
+{
+    for (size_t i = 0; i < self->workloads_count; i++) {
+        const workload_t *workload = self->workloads[i].table;
+        if (workload->owns_connection != NULL && workload->owns_connection (connection))
+            return workload;
+    }
+    return NULL;
 }
 
 static void s_taken (sim_t *self, const node_t *node, bytes_t connection)
 {
-    if (!lock_clients_have (connection) && !redis_clients_have (connection) &&
-        !secret_operator_has (connection) && !burst_has (connection) &&
-        !gateway_link_has (connection) && !turn_clients_have (connection) &&
-        !scene_has (connection))
+    if (s_owner (self, connection) == NULL)
         random_clients_taken (self, node, connection);
 }
 
 static void s_answered (sim_t *self, const node_t *node, bytes_t connection, bytes_t frame)
 {
-    if (lock_clients_have (connection))
-        lock_clients_answer (self, connection, frame);
-    else if (redis_clients_have (connection))
-        redis_clients_answer (self, connection, frame);
-    else if (gateway_link_has (connection))
-        gateway_link_answer (self, connection, frame);
-    else if (secret_operator_has (connection))
-        secret_operator_answer (self, connection, frame);
-    else if (scene_has (connection))
-        scene_answer (self, connection, frame);
-    else if (burst_has (connection) && self->scarcity != NULL)
-        scarcity_answer (self, connection, frame);
-    else if (burst_has (connection))
-        burst_answer (self, connection, frame);
-    else if (turn_clients_have (connection))
-        turn_clients_answer (self, connection, frame);
-    else
+    const workload_t *owner = s_owner (self, connection);
+    if (owner == NULL)
         random_clients_answer (self, node, connection, frame);
+    else if (owner->answer != NULL)
+        owner->answer (self, connection, frame);
 }
 
 static const observers_t s_observers = {
     .act = s_act,
-    .silences = split_brain_silences,
+    .silences = s_silences,
     .taken = s_taken,
     .answered = s_answered,
     .halted = s_halted,
@@ -187,13 +169,10 @@ sim_t *sim_new_planned (const scenario_t *plan, bool verbose)
     self->clients_left = self->plan.clients_count;
     self->clients = memory_new (self->plan.clients_count + 2, sizeof *self->clients);
     history_prepare (&self->history, self->plan.keys_count, self->plan.ops_count);
-    if (self->plan.counts)
-        counter_clients_init (self);
-    if (self->plan.shop)
-        shop_clients_init (self);
     self->history.latest = self->plan.settings.policy == POLICY_LAST_WRITE_WINS;
-    if (self->plan.tokens)
-        user_operator_init (self);
+    for (size_t i = 0; i < plan->workloads_count; i++)
+        workload_add (self, plan->workloads[i].table);
+    WORKLOADS_CALL (self, create);
     s_make_nodes (self);
     ownership_start (self);
     lost_disks_start (self);
@@ -207,7 +186,11 @@ void sim_destroy (sim_t **self_p)
     sim_t *self = *self_p;
     if (!self)
         return;
-    gateways_stop (self);
+    /* A workload that was added later may use an earlier one, and any checker, as it ends. */
+    for (size_t i = self->workloads_count; i-- > 0;)
+        workload_close (self, self->workloads[i].table);
+    while (self->checkers_count > 0)
+        hooks_remove (self, self->checkers[self->checkers_count - 1].table);
     ownership_clear (self);
     lost_disks_clear (self);
     slot_acks_clear (self);
@@ -223,17 +206,12 @@ void sim_destroy (sim_t **self_p)
     queue_clear (&self->queue);
     queue_clear (&self->held);
     history_clear (&self->history);
-    counter_clients_clear (self);
-    shop_clients_clear (self);
-    lock_clients_clear (self);
-    redis_clients_clear (self);
     trace_clear (&self->trace);
     effects_clear (&self->effects);
     bytes_clear (&self->answer);
     bytes_clear (&self->damaged_record.key);
     free (self->exemptions);
     free (self->remembered);
-    free (self->tokens);
     free (self->clients);
     free (self);
     *self_p = NULL;
@@ -273,7 +251,7 @@ void sim_bring_up (sim_t *self)
         membership_found (self);
 }
 
-static void s_stop (sim_t *self)
+void sim_stop (sim_t *self)
 {
     size_t stops = self->plan.first_n > 0 ? 1 : self->plan.nodes_count; /* those runs are short */
     for (size_t i = 0; i < stops && !self->failed; i++)
@@ -285,70 +263,5 @@ void sim_conclude (sim_t *self)
 {
     if (!self->failed)
         at_rest_check (self);
-    s_stop (self);
-}
-
-/*  The bound shortens only the load, and all checks follow. checkers/backlogs.h needs the whole. */
-static void s_await_clients (sim_t *self)
-{
-    uint64_t before = self->score.actions;
-    bool bounded = self->max_load > 0 && self->plan.plot != PLOT_BACKLOG;
-    while (self->clients_left > 0 && !self->failed) {
-        sim_pass (self, self->now_us + 100000, false);
-        lost_disks_settle (self);
-        if (bounded && self->score.actions - before > self->max_load)
-            self->ops_left = 0;
-    }
-}
-
-void sim_run (sim_t *self)
-{
-    sim_bring_up (self);
-    if (self->plan.scene != NULL) {
-        if (!self->failed)
-            scene_play (self);
-        sim_conclude (self);
-        return;
-    }
-    if (!scenario_compares (&self->plan) && !self->failed)
-        settle_pause (self);
-    if (self->plan.regions_count > 0)
-        region_operator_spread (self);
-    random_clients_start (self);
-    /* No story gives a split brain these clients. */
-    if (!exemptions_apply (self, EXEMPT_UNDECIDED_SPLIT, self->plan.split_brain) &&
-        self->plan.locks)
-        lock_clients_start (self);
-    if (self->plan.redis)
-        redis_clients_start (self);
-    operator_start (self);
-    faults_start (self);
-    if (self->plan.secrets)
-        secret_operator_play (self);
-    else if (self->tokens)
-        user_operator_play (self, TOKENS_CHANGES_COUNT);
-    if (self->plan.distant_zone)
-        region_operator_cut_zone (self);
-    s_await_clients (self);
-    if (self->plan.plot == PLOT_BACKLOG && !self->failed)
-        backlogs_check (self);
-    if (self->plan.wrong_folders)
-        wrong_folders_play (self);
-    if (!self->failed)
-        at_rest_check (self);
-    if (!self->failed && self->tokens)
-        user_operator_conclude (self);
-    if (!self->failed && self->plan.burst)
-        burst_play (self);
-    if (!self->failed && self->plan.redis_burst)
-        redis_burst_play (self);
-    if (!self->failed && self->plan.neighbours)
-        neighbours_play (self);
-    else if (!self->failed && self->plan.scarcity)
-        scarcity_play (self);
-    if (!self->failed && self->plan.turns)
-        turn_clients_play (self);
-    if (!self->failed)
-        data_path_check (self);
-    s_stop (self);
+    sim_stop (self);
 }

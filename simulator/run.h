@@ -4,13 +4,15 @@
 
 #include "sim_state.h"
 
-/*  Prepares the run of a plan, such as that of a story (tests/sim/stories/). */
+/*  Prepares the run of a plan, and creates its workloads. */
 sim_t *sim_new_planned (const scenario_t *plan, bool verbose);
-void sim_run (sim_t *self);
 void sim_destroy (sim_t **self_p);
 
-/*  The first and the last part of sim_run: until the nodes form a cluster, and after the load. */
+/*  Runs until the nodes form a cluster. The caller then runs the load. */
 void sim_bring_up (sim_t *self);
+/*  Call after the load. It ends the faults, checks the run at rest, and calls sim_stop. */
 void sim_conclude (sim_t *self);
+/*  Stops the nodes, and checks that they owe no answer. */
+void sim_stop (sim_t *self);
 
 #endif

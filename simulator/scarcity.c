@@ -10,8 +10,10 @@
 #include "gateways.h"
 #include "messages/memory.h"
 #include "names.h"
+#include "scenario_changes.h"
 #include "settle.h"
 #include "simulator/checkers/replies.h"
+#include "workload.h"
 
 #define SECOND_US UINT64_C (1000000)
 #define GATEWAYS_COUNT 3u
@@ -38,7 +40,7 @@ static const struct {
     uint32_t bytes, rate, workers;
 } s_sizes[] = {{100, 200, 24}, {10000, 100, 16}, {100000, 20, 6}, {1000000, 20, 6}};
 
-typedef struct scarcity {
+typedef struct {
     rng_t rng;
     way_t way;
     short_t resource;
@@ -54,13 +56,18 @@ typedef struct scarcity {
     uint64_t waited_us; /* by the served ones together */
 } scarcity_t;
 
-bool scarcity_direct (scenario_t *plan)
+static const workload_t s_workload;
+
+static scarcity_t *s_self (const sim_t *sim)
+{
+    return workload_state (sim, &s_workload);
+}
+
+bool scarcity_plan (scenario_t *plan)
 {
     if (plan->settings.policy != POLICY_SIBLINGS || plan->purges ||
-        plan->settings.durability != DURABILITY_BATCH || !burst_direct (plan))
+        plan->settings.durability != DURABILITY_BATCH || !burst_plan (plan))
         return false;
-    plan->burst = false;
-    plan->scarcity = true;
     plan->service_us = 0;
     /* With uneven shares, a short run overrates the capacity: the busiest node falls behind. */
     plan->settings.partitions = 64;
@@ -73,7 +80,7 @@ bool scarcity_direct (scenario_t *plan)
 
 static void s_send (sim_t *sim)
 {
-    scarcity_t *self = sim->scarcity;
+    scarcity_t *self = s_self (sim);
     char name[32];
     uint32_t number = self->sent++;
     self->sent_us = memory_grow (self->sent_us, number, sizeof *self->sent_us);
@@ -98,7 +105,7 @@ static void s_send (sim_t *sim)
 
 static void s_take (sim_t *sim, uint32_t number, bool served)
 {
-    scarcity_t *self = sim->scarcity;
+    scarcity_t *self = s_self (sim);
     uint64_t waited_us = sim->now_us - self->sent_us[number];
     served = served && waited_us < PATIENCE_US;
     self->open--;
@@ -110,10 +117,11 @@ static void s_take (sim_t *sim, uint32_t number, bool served)
         s_send (sim);
 }
 
-void scarcity_answer (sim_t *sim, bytes_t connection, bytes_t frame)
+static void s_answer (sim_t *sim, bytes_t connection, bytes_t frame)
 {
-    s_take (sim, (uint32_t) bytes_read_number (connection.data, connection.size),
-            replies_status (frame) == STATUS_OK);
+    if (s_self (sim) != NULL)
+        s_take (sim, (uint32_t) bytes_read_number (connection.data, connection.size),
+                replies_status (frame) == STATUS_OK);
 }
 
 static void s_listen (sim_t *sim, const gateway_news_t *news)
@@ -135,7 +143,7 @@ static void s_count_from (scarcity_t *self, uint32_t first)
 /*  Sends `rate` writes a second for this long. In a pool, only idle workers send them. */
 static void s_offer (sim_t *sim, uint64_t rate, uint64_t length_us)
 {
-    scarcity_t *self = sim->scarcity;
+    scarcity_t *self = s_self (sim);
     assert (rate > 0);
     for (uint64_t end_us = sim->now_us + length_us; sim->now_us < end_us && !sim->failed;) {
         if (self->workers == 0 || self->open < self->workers)
@@ -146,7 +154,7 @@ static void s_offer (sim_t *sim, uint64_t rate, uint64_t length_us)
 
 static void s_await_replies (sim_t *sim)
 {
-    scarcity_t *self = sim->scarcity;
+    scarcity_t *self = s_self (sim);
     self->workers = 0;
     for (unsigned i = 0; i < 600 && self->open > 0; i++)
         sim_pass (sim, sim->now_us + SECOND_US / 10, false);
@@ -177,7 +185,7 @@ static uint32_t s_largest_share (const sim_t *sim, uint32_t bytes)
 /*  Makes the resource short. Each write goes to three replicas, and two of them by a link. */
 static void s_limit (sim_t *sim)
 {
-    const scarcity_t *self = sim->scarcity;
+    const scarcity_t *self = s_self (sim);
     scenario_t *plan = &sim->plan;
     uint32_t bytes = (s_sizes[self->size].bytes + RECORD_BYTES) * s_sizes[self->size].rate;
     uint32_t share = s_largest_share (sim, bytes);
@@ -198,7 +206,7 @@ static void s_limit (sim_t *sim)
 /*  Returns the writes a second. */
 static uint32_t s_measure_capacity (sim_t *sim)
 {
-    scarcity_t *self = sim->scarcity;
+    scarcity_t *self = s_self (sim);
     self->patient = true;
     self->workers = s_sizes[self->size].workers;
     s_offer (sim, self->workers * UINT64_C (4), SECOND_US);
@@ -214,7 +222,7 @@ static uint32_t s_measure_capacity (sim_t *sim)
 
 static void s_check_status (sim_t *sim)
 {
-    const scarcity_t *self = sim->scarcity;
+    const scarcity_t *self = s_self (sim);
     const char *name = s_resources[self->resource];
     status_reply_t status = {0};
     size_t named = 0, right = 0;
@@ -234,7 +242,7 @@ static void s_check_status (sim_t *sim)
 /*  Returns the writes a second that were served in its second half. */
 static uint32_t s_play_burst (sim_t *sim, uint32_t capacity)
 {
-    scarcity_t *self = sim->scarcity;
+    scarcity_t *self = s_self (sim);
     self->workers = self->pool ? TIMES * capacity : 0;
     s_offer (sim, (uint64_t) TIMES * capacity, HALF_US);
     s_count_from (self, 0);
@@ -252,7 +260,7 @@ static uint32_t s_play_burst (sim_t *sim, uint32_t capacity)
 
 static uint32_t s_load_lightly (sim_t *sim, uint32_t rate)
 {
-    scarcity_t *self = sim->scarcity;
+    scarcity_t *self = s_self (sim);
     s_count_from (self, self->sent);
     s_offer (sim, rate, 2 * SECOND_US);
     s_await_replies (sim);
@@ -288,9 +296,9 @@ static void s_draw (sim_t *sim, scarcity_t *self)
                s_resources[self->resource]);
 }
 
-void scarcity_play (sim_t *sim)
+static void s_play (sim_t *sim)
 {
-    scarcity_t *self = sim->scarcity = memory_new (1, sizeof *self);
+    scarcity_t *self = workload_open (sim, &s_workload, sizeof *self);
     s_draw (sim, self);
     if (self->way != WAY_NATIVE)
         gateways_start (sim, GATEWAYS_COUNT, "", s_listen);
@@ -311,9 +319,23 @@ void scarcity_play (sim_t *sim)
     }
     s_await_flushes (sim);
     gateways_stop (sim);
-    sim->scarcity = NULL;
     free ((void *) self->value.data);
     free (self->sent_us);
-    free (self);
+    workload_close (sim, &s_workload);
     settle_await_peace (sim);
+}
+
+static const workload_t s_workload = {
+    .name = "scarcity",
+    .at_rest = s_play,
+    .owns_connection = burst_has,
+    .answer = s_answer,
+};
+
+bool scarcity_direct (scenario_t *plan)
+{
+    if (!scarcity_plan (plan))
+        return false;
+    scenario_add (plan, &s_workload);
+    return true;
 }

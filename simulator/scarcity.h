@@ -20,10 +20,7 @@
 /*  Directs the story `scarcity`. */
 bool scarcity_direct (scenario_t *plan);
 
-/*  Call at rest. */
-void scarcity_play (sim_t *sim);
-
-/*  Takes a coordinator's reply to a connection of burst.h, while this story plays. */
-void scarcity_answer (sim_t *sim, bytes_t connection, bytes_t frame);
+/*  Gives a plan the nodes of that story, without its workload. Returns false if they do not suit it. */
+bool scarcity_plan (scenario_t *plan);
 
 #endif

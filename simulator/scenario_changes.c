@@ -1,9 +1,49 @@
-/*  scenario_changes.c - changes that several stories make to a plan; see scenario.h. */
-#include "scenario.h"
+/*  scenario_changes.c - see scenario_changes.h. */
+#include "scenario_changes.h"
 
+#include <assert.h>
 #include <string.h>
 
 #define OPERATION_US 66667u /* the mean time between two operations after scenario_pace */
+
+/*  Returns the workload's index in the plan, or `workloads_count` if it has none. */
+static size_t s_find (const scenario_t *self, const workload_t *workload)
+{
+    size_t i = 0;
+    while (i < self->workloads_count && self->workloads[i].table != workload)
+        i++;
+    return i;
+}
+
+void scenario_add (scenario_t *self, const workload_t *workload)
+{
+    if (scenario_has (self, workload))
+        return;
+    assert (self->workloads_count < PLAN_WORKLOADS);
+    size_t i = self->workloads_count++;
+    for (; i > 0 && self->workloads[i - 1].table->rank > workload->rank; i--)
+        self->workloads[i] = self->workloads[i - 1];
+    self->workloads[i] = (planned_workload_t){.table = workload};
+}
+
+bool scenario_has (const scenario_t *self, const workload_t *workload)
+{
+    return s_find (self, workload) < self->workloads_count;
+}
+
+void scenario_set_option (scenario_t *self, const workload_t *workload, unsigned bits, bool on)
+{
+    if (!scenario_has (self, workload))
+        return;
+    unsigned *options = &self->workloads[s_find (self, workload)].options;
+    *options = on ? *options | bits : *options & ~bits;
+}
+
+bool scenario_has_option (const scenario_t *self, const workload_t *workload, unsigned bits)
+{
+    size_t i = s_find (self, workload);
+    return i < self->workloads_count && (self->workloads[i].options & bits) != 0;
+}
 
 void scenario_set_fault (scenario_t *self, fault_t fault, uint64_t mean_us, uint64_t length_us)
 {
@@ -33,7 +73,7 @@ void scenario_drop_faults (scenario_t *self)
     memset (self->mean_us, 0, sizeof self->mean_us);
     self->early_us = self->split_us = self->stall_us = self->linger_us = 0;
     self->mailbox_count = 100000;
-    self->lasting = self->founds_alone = self->purges = self->restless = self->short_lived = false;
+    self->lasting = self->founds_alone = self->purges = self->purges_expired_only = false;
     self->reckless = self->reads_off = false;
     self->settings.grace_s = 86400;
     self->rest_us = (uint32_t) (PLAN_LOAD_US * 32ull / self->ops_count * self->clients_count);
@@ -67,4 +107,17 @@ void scenario_pace (scenario_t *self)
     }
     for (size_t i = 0; i < self->reconfigs_count; i++)
         self->reconfigs[i].after_us = self->reconfigs[i].after_us * load_us / PLAN_LOAD_US;
+}
+
+void scenario_keep_three (scenario_t *self)
+{
+    if (self->settings.partitions > 16)
+        self->settings.partitions = 16;
+    self->settings.n = 3;
+    self->settings.r = self->settings.w = 2;
+    self->settings.durability = DURABILITY_BATCH;
+    self->settings.siblings_count = 100;
+    self->settings.in_flight_count = 4096;
+    self->settings.hints_bytes = 1u << 30;
+    self->settings.repair_s = 1;
 }

@@ -1,8 +1,10 @@
-/*  scenario_print.c - a plan as one line; see scenario.h. */
-#include "scenario.h"
+/*  scenario_print.c - see scenario_print.h. */
+#include "scenario_print.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+
+#include "workload.h"
 
 static void s_print_parts (const scenario_t *self)
 {
@@ -11,8 +13,13 @@ static void s_print_parts (const scenario_t *self)
                 self->shard_of[i] + 1u);
     if (scenario_reconfigures (self))
         printf ("; %u nodes found the cluster", self->first_count);
-    if (self->redis)
-        printf ("; Redis clients use %s", self->redis_types ? "all types" : "strings");
+    for (size_t i = 0; i < self->workloads_count; i++) {
+        const planned_workload_t *workload = &self->workloads[i];
+        printf ("; workload %s", workload->table->name);
+        for (unsigned bit = 0; bit < WORKLOAD_OPTIONS_COUNT; bit++)
+            if (workload->options >> bit & 1)
+                printf (", %s", workload->table->options[bit]);
+    }
 }
 
 void scenario_print (const scenario_t *self)
@@ -35,24 +42,15 @@ void scenario_print (const scenario_t *self)
         self->keys_count, self->ops_count, settings->siblings_count, settings->in_flight_count,
         settings->hints_bytes, settings->repair_s, settings->grace_s,
         settings->policy == POLICY_SIBLINGS ? "" : ", last write wins",
-        self->restless ? ", restless"
-        : self->purges ? ", purges"
-                       : "",
-        self->reads_off ? ", no reads" : "", self->reckless ? ", reckless" : "",
-        self->folds     ? ", folds"
-        : self->shop    ? ", shop"
-        : self->counts  ? ", counts"
-        : self->fields  ? ", fields"
+        self->purges ? ", purges" : "", self->reads_off ? ", no reads" : "",
+        self->reckless ? ", reckless" : "",
+        self->fields    ? ", fields"
         : self->expires ? ", expiry"
                         : "",
         self->salvages ? ", salvages" : "", self->cold_share > 0 ? ", cold" : "",
         self->founds_alone       ? ", lone"
-        : self->homecoming       ? ", homecoming"
-        : self->lost_giver       ? ", lost-giver"
-        : self->split_brain      ? ", split-brain"
-        : self->duplicate_name   ? ", duplicate-name"
-        : self->double_removal   ? ", double-removal"
-        : self->wrong_folders    ? ", wrong-folders"
+        : self->wipe_cuts_power  ? ", homecoming"
+        : self->wipes_givers     ? ", lost-giver"
         : self->slow_disk_us > 0 ? ", sluggish disks"
                                  : "",
         self->split_us / 1e6, self->early_us / 1e6);

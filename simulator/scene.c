@@ -9,6 +9,7 @@
 #include "machine_faults.h"
 #include "messages/memory.h"
 #include "names.h"
+#include "scenario_changes.h"
 #include "side_requests.h"
 #include "sim_node.h"
 #include "simulator/checkers/inventory.h"
@@ -16,16 +17,25 @@
 #include "simulator/checkers/replies.h"
 #include "simulator/checkers/slot_table.h"
 #include "simulator/checkers/voting.h"
+#include "workload.h"
 
 #define CONNECTION_BYTES 7u /* Each kind of client has another length. */
 #define CALLS_COUNT 512u
 #define NOTICED_S 8u /* Gossip has found a node that has started after this time. */
 
-typedef struct scene {
+typedef struct {
     scene_call_t calls[CALLS_COUNT];
     size_t count;
     uint64_t offered; /* requests of scene_offer; their numbers follow those of all calls */
+    void *state;      /* what scene_set_state was given, borrowed */
 } scene_t;
+
+static const workload_t s_workload;
+
+static scene_t *s_self (const sim_t *sim)
+{
+    return workload_state (sim, &s_workload);
+}
 
 void scene_plan (scenario_t *plan, uint32_t nodes, uint8_t n, void (*play) (sim_t *sim))
 {
@@ -52,7 +62,7 @@ void scene_plan (scenario_t *plan, uint32_t nodes, uint8_t n, void (*play) (sim_
 
 void scene_forget (sim_t *sim)
 {
-    scene_t *self = sim->scene;
+    scene_t *self = s_self (sim);
     for (size_t i = 0; i < self->count; i++) {
         codec_clear (&get_reply_schema, &self->calls[i].reply);
         bytes_clear (&self->calls[i].frame);
@@ -63,11 +73,20 @@ void scene_forget (sim_t *sim)
 
 void scene_play (sim_t *sim)
 {
-    sim->scene = memory_new (1, sizeof *sim->scene);
+    workload_open (sim, &s_workload, sizeof (scene_t));
     sim->plan.scene (sim);
     scene_forget (sim);
-    free (sim->scene);
-    sim->scene = NULL;
+    workload_close (sim, &s_workload);
+}
+
+void scene_set_state (sim_t *sim, void *state)
+{
+    s_self (sim)->state = state;
+}
+
+void *scene_state (const sim_t *sim)
+{
+    return s_self (sim)->state;
 }
 
 /* ---- time ---- */
@@ -86,17 +105,17 @@ void scene_reach (sim_t *sim, bool holds, const char *sentence)
 
 /* ---- requests ---- */
 
-bool scene_has (bytes_t connection)
+static bool s_owns_connection (bytes_t connection)
 {
     return connection.size == CONNECTION_BYTES;
 }
 
-void scene_answer (sim_t *sim, bytes_t connection, bytes_t frame)
+static void s_answer (sim_t *sim, bytes_t connection, bytes_t frame)
 {
     size_t number = bytes_read_number (connection.data, connection.size);
-    if (sim->scene == NULL || number >= CALLS_COUNT)
+    if (s_self (sim) == NULL || number >= CALLS_COUNT)
         return;
-    scene_call_t *call = &sim->scene->calls[number];
+    scene_call_t *call = &s_self (sim)->calls[number];
     if (call->status != STATUS_NO_NODE) {
         sim_fail (sim, "answered", "call %zu of the scene is answered twice", number);
         return;
@@ -107,6 +126,12 @@ void scene_answer (sim_t *sim, bytes_t connection, bytes_t frame)
     trace_bytes (&sim->trace, sim->now_us, frame, "scene: call %zu is %s", number,
                  status_name (call->status));
 }
+
+static const workload_t s_workload = {
+    .name = "scene",
+    .owns_connection = s_owns_connection,
+    .answer = s_answer,
+};
 
 static void s_post (sim_t *sim, const node_t *node, letter_t *letter)
 {
@@ -119,13 +144,14 @@ void scene_offer (sim_t *sim, const node_t *node, op_t op, bytes_t key, request_
 {
     GIVE (request, &request, op, bytes_text (op_name (op)));
     GIVE (request, &request, key, key);
-    s_post (sim, node,
-            side_requests_letter (&request, CALLS_COUNT + sim->scene->offered++, CONNECTION_BYTES));
+    s_post (
+        sim, node,
+        side_requests_letter (&request, CALLS_COUNT + s_self (sim)->offered++, CONNECTION_BYTES));
 }
 
 const scene_call_t *scene_send (sim_t *sim, const node_t *node, op_t op, request_t request)
 {
-    scene_t *self = sim->scene;
+    scene_t *self = s_self (sim);
     assert (self->count < CALLS_COUNT);
     GIVE (request, &request, op, bytes_text (op_name (op)));
     if (!op_reconfigures (op) && op != OP_BACKGROUND && op != OP_KEYS &&
@@ -153,7 +179,7 @@ const get_reply_t *scene_ask (sim_t *sim, const node_t *node, op_t op, request_t
 {
     const scene_call_t *call = scene_wait (sim, scene_send (sim, node, op, request));
     if (call->status != STATUS_OK && call->status != STATUS_NOT_FOUND)
-        sim_fail (sim, "reached", "call %td of the scene, a %s, is %s", call - sim->scene->calls,
+        sim_fail (sim, "reached", "call %td of the scene, a %s, is %s", call - s_self (sim)->calls,
                   op_name (op), status_name (call->status));
     return &call->reply;
 }

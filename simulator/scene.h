@@ -25,9 +25,9 @@ void scene_plan (scenario_t *plan, uint32_t nodes, uint8_t n, void (*play) (sim_
 /*  Plays the plan's scene in the complete cluster. */
 void scene_play (sim_t *sim);
 
-/*  Returns true if the connection is a scene's, and takes the reply on such a connection. */
-bool scene_has (bytes_t connection);
-void scene_answer (sim_t *sim, bytes_t connection, bytes_t frame);
+/*  These keep and return a pointer for the scene's callbacks. The scene owns what it points to. */
+void scene_set_state (sim_t *sim, void *state);
+void *scene_state (const sim_t *sim);
 
 /* ---- time ---- */
 

@@ -4,6 +4,7 @@
 #include "core/secret_change.h"
 #include "faults.h"
 #include "messages/request.h"
+#include "scenario_changes.h"
 #include "sim_keys.h"
 #include "sim_node.h"
 #include "simulator/checkers/replies.h"
@@ -15,33 +16,21 @@
 #define FAULTS_US 60000000u  /* Faults stop after `secret finish` has failed for this long. */
 #define FINISH_US 240000000u /* The run fails if the command has not succeeded by this time. */
 
-bool secret_operator_direct (scenario_t *plan)
-{
-    if (plan->nodes_count > 5 || !user_operator_direct (plan))
-        return false;
-    if (plan->seed % 3 > 0) /* With the seed's faults, `secret finish` seldom finds all members. */
-        scenario_drop_faults (plan);
-    scenario_set_fault (plan, FAULT_POWER, 15000000, 2000000);
-    scenario_set_fault (plan, FAULT_PARTITION, 10000000, 8000000);
-    plan->secrets = true;
-    return true;
-}
-
 static bool s_one_in (sim_t *sim, unsigned count)
 {
-    return rng_below (&sim->tokens->rng, count) == 0;
+    return rng_below (&tokens_of (sim)->rng, count) == 0;
 }
 
 /* ---- requests ---- */
 
-bool secret_operator_has (bytes_t connection)
+static bool s_owns (bytes_t connection)
 {
     return connection.size == OWN_BYTES || connection.size == SIM_KEYS_FORMER_BYTES;
 }
 
-void secret_operator_answer (sim_t *sim, bytes_t connection, bytes_t frame)
+static void s_answer (sim_t *sim, bytes_t connection, bytes_t frame)
 {
-    if (connection.data[0] != sim->tokens->asked)
+    if (connection.data[0] != tokens_of (sim)->asked)
         return;
     bytes_clear (&sim->answer);
     sim->answer = bytes_copy (frame.data, frame.size);
@@ -52,10 +41,10 @@ void secret_operator_answer (sim_t *sim, bytes_t connection, bytes_t frame)
  *  client's key (sim_keys.h). Returns true if sim->answer is `ok`. */
 static bool s_ask (sim_t *sim, size_t node, size_t size, const char *action)
 {
-    const uint8_t connection[SIM_KEYS_FORMER_BYTES] = {++sim->tokens->asked};
+    const uint8_t connection[SIM_KEYS_FORMER_BYTES] = {++tokens_of (sim)->asked};
     request_t request = {0};
     buffer_t buffer;
-    if (!sim->nodes[node].up || sim->tokens->nodes[node].stage == KEYS_NONE)
+    if (!sim->nodes[node].up || tokens_of (sim)->nodes[node].stage == KEYS_NONE)
         return false; /* No port of the node has the new key. */
     GIVE (request, &request, op, bytes_text (action ? "secret" : "status"));
     if (action)
@@ -68,7 +57,7 @@ static bool s_ask (sim_t *sim, size_t node, size_t size, const char *action)
     sim->answered = false;
     sim_node_arrive (sim, &sim->nodes[node], &letter);
     sim_pass (sim, sim->now_us + ANSWER_US, true);
-    sim->tokens->asked++; /* A late reply now has the wrong number, and is ignored. */
+    tokens_of (sim)->asked++; /* A late reply now has the wrong number, and is ignored. */
     return sim->answered && !sim->failed && replies_status (sim->answer) == STATUS_OK;
 }
 
@@ -97,7 +86,7 @@ static bool s_finish (sim_t *sim, unsigned *switched)
     bool force = s_one_in (sim, 2);
     for (size_t i = 0; secret_change_step (i, sim->plan.nodes_count, force, &step); i++) {
         node_t *node = &sim->nodes[step.member];
-        if (!step.spare && !secret_change_binds_new (sim->tokens->nodes[step.member].stage))
+        if (!step.spare && !secret_change_binds_new (tokens_of (sim)->nodes[step.member].stage))
             return false;
         if (step.action && !s_ask (sim, step.member, OWN_BYTES, step.action))
             return false;
@@ -116,7 +105,7 @@ static void s_check (sim_t *sim, unsigned switched, bool finished)
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         if ((switched >> i & 1) && s_ask (sim, i, SIM_KEYS_FORMER_BYTES, NULL))
             sim_fail (sim, "secret", "node%zu serves a former client after its switch", i + 1);
-        if (finished && sim->tokens->nodes[i].stage != KEYS_FINISHED)
+        if (finished && tokens_of (sim)->nodes[i].stage != KEYS_FINISHED)
             sim_fail (sim, "secret", "the command has finished, but node%zu has not", i + 1);
     }
 }
@@ -126,7 +115,7 @@ static void s_check (sim_t *sim, unsigned switched, bool finished)
 /*  Writes the node's file, and sends it SIGHUP. */
 static void s_give (sim_t *sim, node_t *node, secret_file_t file)
 {
-    sim->tokens->nodes[node->index].file = file;
+    tokens_of (sim)->nodes[node->index].file = file;
     if (!node->up)
         return;
     message_t *access = sim_keys_read (sim, node);
@@ -139,22 +128,22 @@ static void s_go_back (sim_t *sim, node_t *node)
     if (!sim->healed)
         faults_heal (sim);
     sim_pass (sim, sim->now_us + NOTICE_US, false);
-    sim->tokens->nodes[node->index].file = FILE_BOTH;
-    sim->tokens->went_back = node;
+    tokens_of (sim)->nodes[node->index].file = FILE_BOTH;
+    tokens_of (sim)->went_back = node;
     sim_node_kill (sim, node, FAULT_KILL);
     while (!sim->failed && !node->up)
         sim_pass (sim, sim->now_us + ANSWER_US, false);
     sim_pass (sim, sim->now_us + NOTICE_US, false);
-    if (sim->tokens->nodes[node->index].stage != KEYS_FINISHED)
+    if (tokens_of (sim)->nodes[node->index].stage != KEYS_FINISHED)
         sim_fail (sim, "secret", "node%zu stays at the first line of its secret", node->index + 1);
-    sim->tokens->went_back = NULL;
+    tokens_of (sim)->went_back = NULL;
     s_give (sim, node, FILE_NEW);
 }
 
-void secret_operator_play (sim_t *sim)
+static void s_play (sim_t *sim)
 {
     unsigned switched = 0;
-    user_operator_play (sim, sim->tokens->was_open ? 1 : TOKENS_CHANGES_COUNT / 4);
+    user_operator_play (sim, tokens_of (sim)->was_open ? 1 : TOKENS_CHANGES_COUNT / 4);
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         s_give (sim, &sim->nodes[i], FILE_BOTH);
         user_operator_play (sim, 4);
@@ -177,5 +166,32 @@ void secret_operator_play (sim_t *sim)
         s_give (sim, &sim->nodes[i], FILE_NEW);
     }
     if (!sim->failed && s_one_in (sim, 2))
-        s_go_back (sim, &sim->nodes[rng_below (&sim->tokens->rng, sim->plan.nodes_count)]);
+        s_go_back (sim, &sim->nodes[rng_below (&tokens_of (sim)->rng, sim->plan.nodes_count)]);
+}
+
+static void s_create (sim_t *sim)
+{
+    user_operator_begin (sim, true);
+}
+
+static const workload_t s_workload = {
+    .name = "secret",
+    .keys = &sim_keys,
+    .create = s_create,
+    .play = s_play,
+    .at_rest = user_operator_conclude,
+    .owns_connection = s_owns,
+    .answer = s_answer,
+};
+
+bool secret_operator_direct (scenario_t *plan)
+{
+    if (plan->nodes_count > 5 || !user_operator_plan (plan))
+        return false;
+    if (plan->seed % 3 > 0) /* With the seed's faults, `secret finish` seldom finds all members. */
+        scenario_drop_faults (plan);
+    scenario_set_fault (plan, FAULT_POWER, 15000000, 2000000);
+    scenario_set_fault (plan, FAULT_PARTITION, 10000000, 8000000);
+    scenario_add (plan, &s_workload);
+    return true;
 }

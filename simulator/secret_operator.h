@@ -13,11 +13,5 @@
 
 /*  Turns the plan into the story `secret`. Returns false if the plan does not suit it. */
 bool secret_operator_direct (scenario_t *plan);
-/*  Runs the simulation through the whole change of the secret. */
-void secret_operator_play (sim_t *sim);
-
-/*  These functions recognise this operator's connections, and take a reply on one of them. */
-bool secret_operator_has (bytes_t connection);
-void secret_operator_answer (sim_t *sim, bytes_t connection, bytes_t frame);
 
 #endif

@@ -5,8 +5,15 @@
 
 #include "counter_clients.h"
 #include "messages/memory.h"
+#include "random_clients.h"
+#include "scenario_changes.h"
 #include "shop_history.h"
 #include "simulator/checkers/blind_writes.h"
+#include "simulator/checkers/counts.h"
+#include "simulator/checkers/shop_mints.h"
+#include "simulator/checkers/shop_replies.h"
+#include "simulator/checkers/shop_space.h"
+#include "workload.h"
 
 #define TRIES_MAX 5u
 #define COMMON_COUNT 2u
@@ -30,12 +37,21 @@ typedef struct {
     bytes_t ticket;      /* owned; empty: none */
 } shopper_t;
 
-typedef struct shop_clients {
-    users_t users;
+typedef struct {
     shopper_t *items; /* by client */
     uint32_t common[COMMON_COUNT];
     uint32_t used; /* keys */
 } shop_clients_t;
+
+static shop_clients_t *s_self (const sim_t *sim)
+{
+    return workload_state (sim, &shop_clients_workload);
+}
+
+static bool s_has (const sim_t *sim, unsigned option)
+{
+    return scenario_has_option (&sim->plan, &shop_clients_workload, option);
+}
 
 static bool s_one_in (rng_t *rng, uint64_t count)
 {
@@ -46,7 +62,7 @@ static bool s_one_in (rng_t *rng, uint64_t count)
 
 static use_t s_use (const sim_t *sim, uint32_t key)
 {
-    return sim->plan.resets ? USE_COUNT : (use_t) ((key + sim->plan.seed) % USES);
+    return s_has (sim, SHOP_RESETS) ? USE_COUNT : (use_t) ((key + sim->plan.seed) % USES);
 }
 
 static unsigned s_draw_field (const sim_t *sim, rng_t *rng, uint32_t key)
@@ -60,7 +76,8 @@ static unsigned s_draw_field (const sim_t *sim, rng_t *rng, uint32_t key)
  *  missing add. */
 static uint64_t s_draw_ttl (const sim_t *sim, rng_t *rng, uint32_t key)
 {
-    if (s_one_in (rng, 4) || sim->plan.resets || (s_use (sim, key) == USE_COUNT && key % 4 < 2))
+    if (s_one_in (rng, 4) || s_has (sim, SHOP_RESETS) ||
+        (s_use (sim, key) == USE_COUNT && key % 4 < 2))
         return LONG_TTL_MS;
     return scenario_wait (rng, sim->plan.mean_think_us / (s_one_in (rng, 2) ? 500 : 100));
 }
@@ -89,7 +106,7 @@ static shop_write_t s_draw_write (const sim_t *sim, rng_t *rng, uint32_t key)
         [USE_CART] = {OP_PUT, OP_PUT, OP_ADD, OP_DELETE, OP_DELETE, OP_WRITE, OP_WRITE, OP_WRITE,
                       OP_WRITE, OP_EXPIRE}};
     op_t op = ops[s_use (sim, key)][rng_below (rng, sizeof ops[0] / sizeof ops[0][0])];
-    if (sim->plan.folds && s_one_in (rng, 2))
+    if (s_has (sim, SHOP_FOLDS) && s_one_in (rng, 2))
         op = OP_ADD;
     unsigned field = s_draw_field (sim, rng, key);
     shop_write_t write = {.op = op,
@@ -185,7 +202,7 @@ static bool s_keeps_defaults (const sim_t *sim, const shopper_t *self)
 /*  Sends to any node, so that homes often know less than their clients. */
 static void s_ask (sim_t *sim, uint32_t client, stage_t stage, request_spec_t spec)
 {
-    shopper_t *self = &sim->shop_clients->items[client];
+    shopper_t *self = &s_self (sim)->items[client];
     self->stage = stage;
     spec.client = client;
     spec.key = self->key;
@@ -201,13 +218,14 @@ static bool s_draw_strict (const sim_t *sim, const shopper_t *self, rng_t *rng)
 {
     if (s_keeps_defaults (sim, self))
         return false;
-    return self->key == self->own || (self->key % 8 >= 4 && !sim->plan.resets) || s_one_in (rng, 5);
+    return self->key == self->own || (self->key % 8 >= 4 && !s_has (sim, SHOP_RESETS)) ||
+           s_one_in (rng, 5);
 }
 
 /*  Reads at least these fields. */
 static void s_read (sim_t *sim, uint32_t client, stage_t stage, unsigned fields)
 {
-    const shopper_t *self = &sim->shop_clients->items[client];
+    const shopper_t *self = &s_self (sim)->items[client];
     rng_t *rng = &sim->clients[client].rng;
     request_spec_t spec = {.op = stage == STAGE_READ && s_one_in (rng, 6) ? OP_TTL : OP_GET};
     bool all = __builtin_popcount (fields) != 1 || s_one_in (rng, 2);
@@ -233,7 +251,7 @@ static void s_read (sim_t *sim, uint32_t client, stage_t stage, unsigned fields)
 
 static void s_try (sim_t *sim, uint32_t client)
 {
-    shopper_t *self = &sim->shop_clients->items[client];
+    shopper_t *self = &s_self (sim)->items[client];
     change_t room[2 * NAMES_FIELDS] = {0};
     request_t request = {0};
     s_describe (self->write, room, &request);
@@ -248,7 +266,7 @@ static void s_try (sim_t *sim, uint32_t client)
     s_ask (sim, client, STAGE_WRITE,
            (request_spec_t){.op = self->write->op,
                             .strict = self->write->strict,
-                            .shop_write = self->write->id[1] + 1u,
+                            .own_write = self->write->id[1] + 1u,
                             .rest = &request});
     client_t *own = &sim->clients[client];
     /* After a broken connection, a gateway sends the write again at once. */
@@ -261,9 +279,9 @@ static void s_try (sim_t *sim, uint32_t client)
 /*  Enters the draft into the history, and sends it. NULL: it has no context. */
 static void s_write (sim_t *sim, uint32_t client, const shop_basis_t *basis)
 {
-    shopper_t *self = &sim->shop_clients->items[client];
+    shopper_t *self = &s_self (sim)->items[client];
     rng_t *rng = &sim->clients[client].rng;
-    shop_key_t *key = &sim->shop[self->key];
+    shop_key_t *key = shop_history_key (sim, self->key);
     if (key->count == SHOP_WRITES_MAX) {
         random_clients_rest (sim, client);
         return;
@@ -304,14 +322,15 @@ static void s_write (sim_t *sim, uint32_t client, const shop_basis_t *basis)
 
 static uint32_t s_choose_key (sim_t *sim, shopper_t *self, rng_t *rng)
 {
-    shop_clients_t *all = sim->shop_clients;
-    if (sim->plan.folds)
+    shop_clients_t *all = s_self (sim);
+    if (s_has (sim, SHOP_FOLDS))
         return s_one_in (rng, 2) ? self->key : (uint32_t) rng_below (rng, sim->plan.keys_count);
     if (s_one_in (rng, 30)) /* a key that may have rested for long */
         return (uint32_t) rng_below (rng, all->used);
-    bool own = s_one_in (rng, sim->plan.resets ? 10 : 2);
+    bool own = s_one_in (rng, s_has (sim, SHOP_RESETS) ? 10 : 2);
     uint32_t *key = own ? &self->own : &all->common[rng_below (rng, COMMON_COUNT)];
-    if (sim->shop[*key].count == SHOP_WRITES_MAX || (own && sim->shop[*key].server.left))
+    if (shop_history_key (sim, *key)->count == SHOP_WRITES_MAX ||
+        (own && shop_history_key (sim, *key)->server.left))
         *key =
             all->used < sim->plan.keys_count ? all->used++ : (uint32_t) rng_below (rng, all->used);
     return *key;
@@ -319,12 +338,13 @@ static uint32_t s_choose_key (sim_t *sim, shopper_t *self, rng_t *rng)
 
 static void s_begin (sim_t *sim, uint32_t client)
 {
-    shopper_t *self = &sim->shop_clients->items[client];
+    shopper_t *self = &s_self (sim)->items[client];
     rng_t *rng = &sim->clients[client].rng;
     bytes_clear (&self->ticket);
-    bool blind = sim->plan.blind && s_one_in (rng, 4);
+    bool blind = s_has (sim, SHOP_BLIND) && s_one_in (rng, 4);
     self->draft = (blind ? s_draw_blind : s_draw_write) (sim, rng, self->key);
-    const shop_basis_t *old = &sim->shop[self->key].bases[rng_below (rng, SHOP_BASES_COUNT)];
+    const shop_basis_t *old =
+        &shop_history_key (sim, self->key)->bases[rng_below (rng, SHOP_BASES_COUNT)];
     unsigned replaces = self->draft.puts | self->draft.deletes;
     if (blind)
         s_write (sim, client, old->context.size > 0 && s_one_in (rng, 4) ? old : NULL);
@@ -341,7 +361,7 @@ static void s_begin (sim_t *sim, uint32_t client)
 /*  Repeats the write if that is safe. Otherwise gives up. */
 static void s_again (sim_t *sim, uint32_t client)
 {
-    const shopper_t *self = &sim->shop_clients->items[client];
+    const shopper_t *self = &s_self (sim)->items[client];
     if (self->stage == STAGE_WRITE && self->write->sent < TRIES_MAX &&
         (self->write->adds == 0 || self->ticket.size > 0))
         s_try (sim, client);
@@ -354,7 +374,7 @@ static void s_act (sim_t *sim, uint32_t client)
     if (sim->clients[client].state == CLIENT_WAITING)
         s_again (sim, client);
     else if (random_clients_take_op (sim, client)) {
-        shopper_t *self = &sim->shop_clients->items[client];
+        shopper_t *self = &s_self (sim)->items[client];
         self->key = s_choose_key (sim, self, &sim->clients[client].rng);
         s_begin (sim, client);
     }
@@ -363,13 +383,13 @@ static void s_act (sim_t *sim, uint32_t client)
 static void s_receive (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame)
 {
     uint32_t client = sim->history.attempts[attempt].client;
-    shopper_t *self = &sim->shop_clients->items[client];
+    shopper_t *self = &s_self (sim)->items[client];
     if (status == STATUS_OK && self->stage == STAGE_WRITE)
         self->write->done_us = sim->now_us;
     if (status != STATUS_OK && status != STATUS_NOT_FOUND)
         s_again (sim, client);
     else if (self->stage == STAGE_BASIS)
-        s_write (sim, client, sim->shop[self->key].bases);
+        s_write (sim, client, shop_history_key (sim, self->key)->bases);
     else if (self->stage == STAGE_TICKET) {
         self->ticket = counter_clients_ticket (status, frame);
         s_try (sim, client);
@@ -381,28 +401,60 @@ static void s_receive (sim_t *sim, uint32_t attempt, status_t status, bytes_t fr
         s_begin (sim, client); /* at once, so that an owner may still lack the last write */
 }
 
-void shop_clients_init (sim_t *sim)
+/*  An add without `own_write` only asks for a ticket. */
+static void s_judge_write (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame)
 {
-    shop_clients_t *self = memory_new (1, sizeof *self);
-    self->users = (users_t){.act = s_act, .receive = s_receive};
+    if (sim->history.attempts[attempt].own_write > 0)
+        shop_replies_write (sim, attempt, status, frame);
+    else
+        counts_answer (sim, attempt, status, frame);
+}
+
+static bool s_may_be_changed (const sim_t *sim, const call_t *attempt)
+{
+    return shop_history_key (sim, attempt->key)->writes[attempt->own_write - 1].replace;
+}
+
+static bool s_was_resent (const sim_t *sim, const call_t *attempt)
+{
+    return shop_history_key (sim, attempt->key)->writes[attempt->own_write - 1].sent > 1;
+}
+
+static void s_create (sim_t *sim)
+{
+    shop_clients_t *self = workload_open (sim, &shop_clients_workload, sizeof *self);
     self->items = memory_new (sim->plan.clients_count, sizeof *self->items);
     for (uint32_t i = 0; i < COMMON_COUNT; i++)
         self->common[i] = self->used++;
     for (uint32_t i = 0; i < sim->plan.clients_count; i++)
         self->items[i].own = self->used++;
-    sim->shop_clients = self;
-    sim->users = &self->users;
-    shop_history_init (sim);
+    /* A mint is judged before the history notes the clock of its step. */
+    shop_mints_begin (sim, s_has (sim, SHOP_RESETS));
+    shop_history_begin (sim);
+    shop_space_begin (sim, s_has (sim, SHOP_FOLDS));
 }
 
-void shop_clients_clear (sim_t *sim)
+static void s_clear (sim_t *sim)
 {
-    if (sim->shop_clients == NULL)
-        return;
     for (uint32_t i = 0; i < sim->plan.clients_count; i++)
-        bytes_clear (&sim->shop_clients->items[i].ticket);
-    free (sim->shop_clients->items);
-    free (sim->shop_clients);
-    sim->shop_clients = NULL;
-    shop_history_clear (sim);
+        bytes_clear (&s_self (sim)->items[i].ticket);
+    free (s_self (sim)->items);
 }
+
+static const main_clients_t s_clients = {
+    .act = s_act,
+    .receive = s_receive,
+    .judge_write = s_judge_write,
+    .judge_read = shop_replies_read,
+    .may_be_changed = s_may_be_changed,
+    .was_resent = s_was_resent,
+};
+
+const workload_t shop_clients_workload = {
+    .name = "shop",
+    .options = {"resets", "folds", "blind"},
+    .has_expiring_keys = true,
+    .main_clients = &s_clients,
+    .create = s_create,
+    .clear = s_clear,
+};

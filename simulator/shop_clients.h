@@ -10,10 +10,13 @@
 #ifndef CARTWHEEL_SIM_SHOP_CLIENTS_H
 #define CARTWHEEL_SIM_SHOP_CLIENTS_H
 
-#include "sim_state.h"
+#include "workload.h"
 
-/*  Installs them as the clients of the run. */
-void shop_clients_init (sim_t *sim);
-void shop_clients_clear (sim_t *sim);
+/*  The options of the workload. */
+#define SHOP_RESETS 1u /* The clients only race for counts that do not end. */
+#define SHOP_FOLDS 2u  /* The clients keep a few counts, for long enough that shares are folded. */
+#define SHOP_BLIND 4u  /* The clients also write with `replace`. */
+
+extern const workload_t shop_clients_workload;
 
 #endif

@@ -8,24 +8,35 @@
 #include "simulator/checkers/excuses.h"
 #include "messages/memory.h"
 #include "simulator/checkers/exemptions.h"
+#include "simulator/checkers/lost_disks.h"
 
-void shop_history_init (sim_t *sim)
+static const hooks_t s_hooks;
+
+shop_history_t *shop_history_of (const sim_t *sim)
 {
-    sim->shop = memory_new (sim->plan.keys_count, sizeof *sim->shop);
-    for (uint32_t key = 0; key < sim->plan.keys_count; key++)
-        sim->shop[key].server.end_ms = SHOP_NEVER;
+    return hooks_state (sim, &s_hooks);
 }
 
-void shop_history_clear (sim_t *sim)
+shop_key_t *shop_history_key (const sim_t *sim, uint32_t key)
 {
-    for (uint32_t key = 0; sim->shop != NULL && key < sim->plan.keys_count; key++) {
-        for (uint32_t i = 0; i < sim->shop[key].count; i++)
-            bytes_clear (&sim->shop[key].writes[i].basis.context);
+    return &shop_history_of (sim)->keys[key];
+}
+
+bool shop_history_was_wrong (const sim_t *sim, uint64_t since_us)
+{
+    bool was = shop_history_of (sim)->wrong_clock_us >= since_us;
+    return exemptions_apply (sim, EXEMPT_WRONG_CLOCK, was);
+}
+
+static void s_clear (sim_t *sim)
+{
+    for (uint32_t key = 0; key < sim->plan.keys_count; key++) {
+        for (uint32_t i = 0; i < shop_history_key (sim, key)->count; i++)
+            bytes_clear (&shop_history_key (sim, key)->writes[i].basis.context);
         for (uint32_t i = 0; i < SHOP_BASES_COUNT; i++)
-            bytes_clear (&sim->shop[key].bases[i].context);
+            bytes_clear (&shop_history_key (sim, key)->bases[i].context);
     }
-    free (sim->shop);
-    sim->shop = NULL;
+    free (shop_history_of (sim)->keys);
 }
 
 shop_basis_t shop_history_copy (const shop_basis_t *basis)
@@ -59,7 +70,7 @@ bool shop_history_precedes (const shop_write_t *write, uint64_t sent_us)
 
 bool shop_history_is_skewed (const sim_t *sim, const shop_key_t *key)
 {
-    return excuses_wrong_clock (sim, key->writes[0].sent_us);
+    return shop_history_was_wrong (sim, key->writes[0].sent_us);
 }
 
 /*  Notes whether the expiry time has passed. A renewal replaces it only if it is `renewable`. */
@@ -87,17 +98,19 @@ void shop_history_lapse (const sim_t *sim, shop_key_t *key, uint64_t wall_ms, ui
     }
 }
 
-void shop_history_doubt (shop_key_t *key, uint8_t unnoticed)
+/*  After a loss with these LOSS_ bits, a node may answer with an older state of the key. */
+static void s_doubt (shop_key_t *key, uint8_t unnoticed)
 {
     key->unsure_us = UINT64_MAX;
     key->unnoticed = unnoticed;
 }
 
-void shop_history_lose (sim_t *sim, uint32_t key, uint8_t unnoticed)
+/*  A disk has lost its state of the key. */
+static void s_lose (sim_t *sim, uint32_t key, uint8_t unnoticed)
 {
-    shop_key_t *self = &sim->shop[key];
+    shop_key_t *self = shop_history_key (sim, key);
     if (unnoticed)
-        shop_history_doubt (self, unnoticed);
+        s_doubt (self, unnoticed);
     if (++self->lost < sim->plan.settings.w)
         return;
     self->server.left = true;
@@ -107,17 +120,58 @@ void shop_history_lose (sim_t *sim, uint32_t key, uint8_t unnoticed)
     }
 }
 
-void shop_history_settle (sim_t *sim, uint32_t key)
+static void s_key_settled (sim_t *sim, uint32_t key)
 {
-    sim->shop[key].lost = 0;
-    if (sim->shop[key].unsure_us == UINT64_MAX)
-        sim->shop[key].unsure_us = sim->now_us;
+    shop_history_key (sim, key)->lost = 0;
+    if (shop_history_key (sim, key)->unsure_us == UINT64_MAX)
+        shop_history_key (sim, key)->unsure_us = sim->now_us;
 }
 
-bool shop_history_at_risk (const sim_t *sim)
+static bool s_is_at_risk (const sim_t *sim)
 {
-    for (uint32_t key = 0; sim->shop != NULL && key < sim->plan.keys_count; key++)
-        if (sim->shop[key].lost > 0)
+    for (uint32_t key = 0; key < sim->plan.keys_count; key++)
+        if (shop_history_key (sim, key)->lost > 0)
             return true;
     return false;
+}
+
+static void s_disk_lost (sim_t *sim, const disk_loss_t *loss)
+{
+    for (uint32_t key = 0; key < sim->plan.keys_count; key++)
+        if (lost_disks_took_key (loss, key))
+            s_lose (sim, key, loss->unnoticed);
+        else if ((loss->how & LOSS_UNNOTICED) && sim->plan.first_n > 0)
+            s_doubt (shop_history_key (sim, key),
+                     loss->unnoticed); /* It may serve a closed slot. */
+}
+
+/*  A wrong clock excuses nothing while its node goes by the clocks of the others. But a node may
+ *  still go by a reading of a clock that is right again. */
+static void s_after_step (sim_t *sim, const node_t *node, role_id_t role, const event_t *)
+{
+    if ((role != ROLE_COORDINATOR && role != ROLE_REPLICA) || clocks_wrong_count (sim) == 0)
+        return;
+    shop_history_t *self = shop_history_of (sim);
+    uint64_t used_ms = clocks_used_ms (sim, node, role),
+             true_ms = sim->wall_ms + sim->now_us / 1000;
+    if (used_ms != true_ms)
+        self->wrong_clock_us = sim->now_us;
+    if (used_ms + self->behind_ms < true_ms)
+        self->behind_ms = true_ms - used_ms;
+}
+
+static const hooks_t s_hooks = {
+    .after_step = s_after_step,
+    .disk_lost = s_disk_lost,
+    .is_at_risk = s_is_at_risk,
+    .key_settled = s_key_settled,
+    .clear = s_clear,
+};
+
+void shop_history_begin (sim_t *sim)
+{
+    shop_history_t *self = hooks_add (sim, &s_hooks, sizeof *self);
+    self->keys = memory_new (sim->plan.keys_count, sizeof *self->keys);
+    for (uint32_t key = 0; key < sim->plan.keys_count; key++)
+        self->keys[key].server.end_ms = SHOP_NEVER;
 }

@@ -103,8 +103,17 @@ typedef struct shop_key {
     uint64_t planned_us; /* when that first found the plan of a fold; 0: never */
 } shop_key_t;
 
-void shop_history_init (sim_t *sim);
-void shop_history_clear (sim_t *sim);
+typedef struct {
+    shop_key_t *keys;        /* one for each key of the plan, owned */
+    uint64_t wrong_clock_us; /* when a coordinator or a replica last went by a wrong time */
+    uint64_t behind_ms;      /* the most by which such a time has been behind the true time */
+} shop_history_t;
+
+/*  Adds an empty history to the run. It follows lost disks and wrong clocks by itself. */
+void shop_history_begin (sim_t *sim);
+shop_history_t *shop_history_of (const sim_t *sim);
+/*  Returns the history of the key with this number. */
+shop_key_t *shop_history_key (const sim_t *sim, uint32_t key);
 
 /*  A copy that owns its context. */
 shop_basis_t shop_history_copy (const shop_basis_t *basis);
@@ -119,20 +128,12 @@ bool shop_history_is_sure (const shop_key_t *key, bool strict, uint64_t sent_us)
 /*  Whether the write is not forfeit, and owners have acknowledged it before `sent_us`. */
 bool shop_history_precedes (const shop_write_t *write, uint64_t sent_us);
 
+/*  Returns true if a node has gone by a wrong time since `since_us`. */
+bool shop_history_was_wrong (const sim_t *sim, uint64_t since_us);
 /*  Returns true if a clock has been wrong since the key's first write. */
 bool shop_history_is_skewed (const sim_t *sim, const shop_key_t *key);
 /*  A node judges the key by `wall_ms`, with all renewals that were acknowledged before `knows_us`.
  *  Notes the ends that it may act on. */
 void shop_history_lapse (const sim_t *sim, shop_key_t *key, uint64_t wall_ms, uint64_t knows_us);
-
-/*  After a loss with these LOSS_ bits (checkers/lost_disks.h), a node may answer with an older
- *  state of the key. */
-void shop_history_doubt (shop_key_t *key, uint8_t unnoticed);
-/*  A disk has lost its state of the key. `unnoticed` is 0, or as above. */
-void shop_history_lose (sim_t *sim, uint32_t key, uint8_t unnoticed);
-/*  The owners of the key are equal: earlier losses do not count any more. */
-void shop_history_settle (sim_t *sim, uint32_t key);
-/*  Whether a loss counts against some key. */
-bool shop_history_at_risk (const sim_t *sim);
 
 #endif

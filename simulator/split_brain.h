@@ -11,16 +11,10 @@
 
 #include "sim_state.h"
 
-/*  Splits the nodes into two sides. */
-void split_brain_begin (sim_t *sim);
-/*  Each operator asks a member of its side to remove the victims that are still members. */
-void split_brain_send_commands (sim_t *sim);
-/*  Whether all nodes agree on the members. The sides meet when both operators are done. */
-bool split_brain_is_over (sim_t *sim);
+/*  Directs the story `split-brain`. */
+bool split_brain_direct (scenario_t *plan);
 
-/*  Call when a node halts. After the sides have met, a halt means that the node was removed. */
-void split_brain_halted (sim_t *sim, node_t *node);
-/*  Whether a checker is off at this moment. */
-bool split_brain_silences (const sim_t *sim, const char *checker);
+/*  Returns true if the plan is one of this story. */
+bool split_brain_is_in (const scenario_t *plan);
 
 #endif

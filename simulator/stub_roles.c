@@ -96,7 +96,7 @@ void stub_roles_host (sim_t *sim, node_t *self)
 {
     const role_id_t to[] = {ROLE_COORDINATOR, ROLE_REPLICA};
     uint64_t scarce =
-        sim->plan.retreats ? LIMIT_DISK_RESERVE_BYTES + LIMIT_DISK_COPIES_BYTES : 1000;
+        sim->plan.full_stops_copies ? LIMIT_DISK_RESERVE_BYTES + LIMIT_DISK_COPIES_BYTES : 1000;
     for (size_t i = 0; i < sizeof to / sizeof to[0]; i++) {
         message_t *message = message_new (MESSAGE_host_stats);
         message->host_stats.rss = 1 << 24;

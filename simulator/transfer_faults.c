@@ -111,7 +111,7 @@ static void s_lose_giver (sim_t *sim, const node_t *giver, const node_t *taker)
 void transfer_faults_written (sim_t *sim, const slot_t *former, const slot_t *now)
 {
     node_t *giver = slot_table_node (sim, former->owner);
-    if (sim->plan.lost_giver && now->owner == former->pending)
+    if (sim->plan.wipes_givers && now->owner == former->pending)
         s_lose_giver (sim, giver, slot_table_node (sim, now->owner));
     if (!sim->plan.on[FAULT_STEP] || former->force != now->force)
         return;

@@ -133,7 +133,7 @@ trial_t *trial_new (const trial_order_t *order)
     self->forgetful = order->forgetful;
     self->sim = sim_new_planned (&plan, false);
     self->sim->trace.muted = true;
-    trial_clients_init (self->sim, &self->users);
+    self->users = trial_clients_add (self->sim);
     for (size_t i = 0; i < order->troubles_count; i++)
         self->troubles[self->troubles_count++] = order->troubles[i];
     if (order->troubles_count == 0)
@@ -149,7 +149,6 @@ void trial_destroy (trial_t **self_p)
     for (size_t i = 0; i < self->occurrences_count; i++)
         free (self->occurrences[i].text);
     free (self->occurrences);
-    trial_clients_clear (&self->users);
     sim_destroy (&self->sim);
     free (self);
     *self_p = NULL;
@@ -310,9 +309,9 @@ static void s_trouble (trial_t *self)
         s_say (self, "writes that other nodes kept for it, as hints: %s", keepers);
     if (self->ended != ended || self->begun != begun)
         self->noticed = self->well = false;
-    self->users.phase = self->begun != self->ended ? PHASE_DURING
-                        : self->begun              ? PHASE_AFTER
-                                                   : PHASE_BEFORE;
+    self->users->phase = self->begun != self->ended ? PHASE_DURING
+                         : self->begun              ? PHASE_AFTER
+                                                    : PHASE_BEFORE;
 }
 
 /*  ---- observing ---- */
@@ -392,7 +391,7 @@ static void s_fill (trial_t *self)
     sim_pass (sim, sim->now_us + FILL_US, false);
     sim->plan.mean_think_us = think_us;
     sim_pass (sim, sim->now_us + 10 * FILL_THINK_US, false);
-    trial_clients_reset (&self->users);
+    trial_clients_reset (self->users);
     self->began_us = sim->now_us;
 }
 
@@ -454,7 +453,7 @@ void trial_run (trial_t *self)
     }
     if (!self->well && !sim->failed)
         s_say (self, "a node still lacks writes that it missed");
-    self->users.closing = true;
+    self->users->closing = true;
     while (sim->clients_left > 0 && !sim->failed)
         sim_pass (sim, sim->now_us + LOOK_US, false);
     sim_conclude (sim);

@@ -60,7 +60,7 @@ typedef struct {
 
 typedef struct {
     sim_t *sim;
-    users_t users;
+    users_t *users;
     uint64_t minutes;
     uint32_t forgetful;
     trouble_t troubles[TRIAL_TROUBLES];

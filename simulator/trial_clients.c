@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "workload.h"
 
 #define LOOK_US 100000u /* the time to notice a broken connection, or to try another one */
 #define PATIENCE 3u     /* a client gives up after so many time-outs of a node */
@@ -28,10 +29,11 @@ struct operation {
     status_t status; /* of the last reply */
 };
 
-void trial_clients_clear (users_t *self)
+static const workload_t s_workload;
+
+static users_t *s_users (const sim_t *sim)
 {
-    free (self->operations);
-    self->operations = NULL;
+    return workload_state (sim, &s_workload);
 }
 
 void trial_clients_reset (users_t *self)
@@ -57,7 +59,7 @@ static void s_wait (sim_t *sim, uint32_t client, uint64_t delay_us)
 /*  Sends the request to the client's usual node, or to the next one that runs. */
 static void s_ask (sim_t *sim, uint32_t client)
 {
-    operation_t *operation = &sim->users->operations[client];
+    operation_t *operation = &s_users (sim)->operations[client];
     client_t *self = &sim->clients[client];
     uint32_t nodes = sim->plan.nodes_count, passed = 0;
     while (passed < nodes && !sim->nodes[self->home].up) {
@@ -83,12 +85,12 @@ static void s_ask (sim_t *sim, uint32_t client)
 static void s_begin (sim_t *sim, uint32_t client, op_t op, uint32_t key, uint32_t change)
 {
     sim->score.operations++;
-    sim->users->operations[client] = (operation_t){.op = op,
-                                                   .key = key,
-                                                   .change = change,
-                                                   .began_us = sim->now_us,
-                                                   .phase = sim->users->phase,
-                                                   .status = STATUS_NO_NODE};
+    s_users (sim)->operations[client] = (operation_t){.op = op,
+                                                      .key = key,
+                                                      .change = change,
+                                                      .began_us = sim->now_us,
+                                                      .phase = s_users (sim)->phase,
+                                                      .status = STATUS_NO_NODE};
     s_ask (sim, client);
 }
 
@@ -96,7 +98,7 @@ static void s_begin (sim_t *sim, uint32_t client, op_t op, uint32_t key, uint32_
 static void s_begin_write (sim_t *sim, uint32_t client, status_t status)
 {
     client_t *self = &sim->clients[client];
-    uint32_t key = sim->users->operations[client].key;
+    uint32_t key = s_users (sim)->operations[client].key;
     bool remove = status == STATUS_OK && rng_below (&self->rng, 100) < DELETES_PERCENT;
     const knowledge_t *basis = trial_clients_are_served (status)
                                    ? sim->history.learnt
@@ -117,7 +119,7 @@ static void s_begin_write (sim_t *sim, uint32_t client, status_t status)
 /*  Counts the outcome of the request, and begins or schedules the next one. */
 static void s_end (sim_t *sim, uint32_t client, status_t status, size_t values)
 {
-    users_t *users = sim->users;
+    users_t *users = s_users (sim);
     const operation_t *operation = &users->operations[client];
     bool read = operation->op == OP_GET, served = trial_clients_are_served (status),
          first = operation->first;
@@ -138,7 +140,7 @@ static void s_end (sim_t *sim, uint32_t client, status_t status, size_t values)
  *  which knows its put_id. */
 static void s_go_on (sim_t *sim, uint32_t client, bool same)
 {
-    operation_t *operation = &sim->users->operations[client];
+    operation_t *operation = &s_users (sim)->operations[client];
     client_t *self = &sim->clients[client];
     uint64_t max_us = (uint64_t) sim->plan.settings.timeout_ms * 1000 * PATIENCE;
     max_us = max_us < PATIENCE_MIN_US ? PATIENCE_MIN_US : max_us;
@@ -156,22 +158,22 @@ static void s_go_on (sim_t *sim, uint32_t client, bool same)
 static void s_choose (sim_t *sim, uint32_t client)
 {
     client_t *self = &sim->clients[client];
-    if (sim->users->closing) {
+    if (s_users (sim)->closing) {
         self->state = CLIENT_DONE;
         sim->clients_left--;
         return;
     }
     uint32_t key = (uint32_t) rng_below (&self->rng, sim->plan.keys_count);
-    bool first = sim->users->filled < sim->plan.keys_count;
+    bool first = s_users (sim)->filled < sim->plan.keys_count;
     if (first)
-        key = sim->users->filled++;
+        key = s_users (sim)->filled++;
     s_begin (sim, client, OP_GET, key, NO_CHANGE);
-    sim->users->operations[client].first = first;
+    s_users (sim)->operations[client].first = first;
 }
 
 static void s_act (sim_t *sim, uint32_t client)
 {
-    operation_t *operation = &sim->users->operations[client];
+    operation_t *operation = &s_users (sim)->operations[client];
     const client_t *self = &sim->clients[client];
     const node_t *node = &sim->nodes[self->home];
     if (self->state != CLIENT_WAITING) {
@@ -190,7 +192,7 @@ static void s_act (sim_t *sim, uint32_t client)
 static void s_receive (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame)
 {
     uint32_t client = sim->history.attempts[attempt].client;
-    operation_t *operation = &sim->users->operations[client];
+    operation_t *operation = &s_users (sim)->operations[client];
     get_reply_t got;
     size_t values = 0;
     operation->status = status;
@@ -212,10 +214,20 @@ static void s_receive (sim_t *sim, uint32_t attempt, status_t status, bytes_t fr
     s_go_on (sim, client, same);
 }
 
-void trial_clients_init (sim_t *sim, users_t *self)
+static void s_clear (sim_t *sim)
 {
-    *self = (users_t){.operations = memory_new (sim->plan.clients_count, sizeof *self->operations),
-                      .act = s_act,
-                      .receive = s_receive};
-    sim->users = self;
+    free (s_users (sim)->operations);
+}
+
+static const workload_t s_workload = {
+    .name = "trial",
+    .main_clients = &(const main_clients_t){.act = s_act, .receive = s_receive},
+    .clear = s_clear,
+};
+
+users_t *trial_clients_add (sim_t *sim)
+{
+    users_t *self = workload_open (sim, &s_workload, sizeof *self);
+    self->operations = memory_new (sim->plan.clients_count, sizeof *self->operations);
+    return self;
 }

@@ -22,10 +22,7 @@ typedef struct {
 
 typedef struct operation operation_t;
 
-typedef struct users {
-    /* These replace random_clients_act and random_clients_receive. */
-    void (*act) (sim_t *sim, uint32_t client);
-    void (*receive) (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame);
+typedef struct {
     operation_t *operations; /* one for each client */
     uint32_t filled;         /* keys whose first write has been assigned to a client */
     phase_t phase;           /* of this moment */
@@ -34,9 +31,8 @@ typedef struct users {
     experience_t writes[PHASE_COUNT]; /* puts, and one delete in ten */
 } users_t;
 
-/*  Installs them as the clients of the run; random_clients_start starts them. */
-void trial_clients_init (sim_t *sim, users_t *self);
-void trial_clients_clear (users_t *self);
+/*  Makes them the clients of the run, which owns the result. random_clients_start starts them. */
+users_t *trial_clients_add (sim_t *sim);
 
 /*  Resets the counts. */
 void trial_clients_reset (users_t *self);

@@ -6,9 +6,11 @@
 
 #include "messages/memory.h"
 #include "names.h"
+#include "scenario_changes.h"
 #include "settle.h"
 #include "side_requests.h"
 #include "simulator/checkers/replies.h"
+#include "workload.h"
 
 /*  Each kind of client has another length. The first byte counts a gateway's requests, and the node
  *  takes it for flags. It is 0 if no reply is awaited. */
@@ -35,7 +37,7 @@ typedef struct {
     uint64_t number; /* that it has read */
 } gateway_t;
 
-typedef struct turn_clients {
+typedef struct {
     rng_t rng;
     gateway_t items[GATEWAYS_COUNT];
     uint64_t lease_ids;
@@ -44,23 +46,11 @@ typedef struct turn_clients {
     bool ends;
 } turn_clients_t;
 
-bool turn_clients_direct (scenario_t *plan)
+static const workload_t s_workload;
+
+static turn_clients_t *s_self (const sim_t *sim)
 {
-    if (plan->settings.n != 3 || plan->first_count < 3 || plan->first_count > 5 ||
-        plan->settings.value_bytes < 100 || plan->settings.policy == POLICY_LAST_WRITE_WINS)
-        return false;
-    scenario_drop_faults (plan);
-    plan->turns = true;
-    plan->reconfigs_count = plan->cold_share = 0;
-    plan->nodes_count = plan->first_count;
-    plan->ops_count = plan->ops_given ? plan->ops_count : 50;
-    plan->flush_us = 5000 + (uint32_t) (plan->seed % 4) * 20000;
-    plan->link_jitter_us = 2000;
-    plan->link_delay_us = 100;
-    plan->settings.r = plan->settings.w = 2;
-    plan->settings.timeout_ms = 1000;
-    plan->settings.in_flight_count = 4096;
-    return true;
+    return workload_state (sim, &s_workload);
 }
 
 /* ---- requests ---- */
@@ -71,9 +61,9 @@ static void s_send (sim_t *sim, gateway_t *gateway, request_t *request, bool awa
     if (awaited)
         gateway->serial = (uint8_t) (gateway->serial % UINT8_MAX + 1);
     uint64_t connection = (uint64_t) (awaited ? gateway->serial : 0) << 8 * (CONNECTION_BYTES - 1) |
-                          (uint64_t) (gateway - sim->turn_clients->items);
+                          (uint64_t) (gateway - s_self (sim)->items);
     GIVE (request, request, key, names_burst ((uint32_t) sim->plan.seed, key, sizeof key));
-    sim_after (sim, scenario_between (&sim->turn_clients->rng, 10, 300),
+    sim_after (sim, scenario_between (&s_self (sim)->rng, 10, 300),
                (action_t){.kind = ACTION_ARRIVE,
                           .who = (uint32_t) gateway->node,
                           .letter = side_requests_letter (request, connection, CONNECTION_BYTES)});
@@ -114,7 +104,7 @@ static void s_write (sim_t *sim, gateway_t *gateway, const get_reply_t *got)
 
 static void s_begin (sim_t *sim, gateway_t *gateway)
 {
-    turn_clients_t *self = sim->turn_clients;
+    turn_clients_t *self = s_self (sim);
     do
         gateway->node = rng_below (&self->rng, sim->plan.nodes_count);
     while (sim->nodes[gateway->node].paused_until_us > sim->now_us);
@@ -138,7 +128,7 @@ static void s_rest (sim_t *sim, gateway_t *gateway, uint64_t length_us)
 
 static void s_take_turn (sim_t *sim, gateway_t *gateway, bytes_t frame)
 {
-    turn_clients_t *self = sim->turn_clients;
+    turn_clients_t *self = s_self (sim);
     turn_reply_t reply = {0};
     if (codec_decode (&turn_reply_schema, frame, &reply, NULL) != 0 || !reply.granted)
         sim_fail (sim, "turn-comes", "node%zu gives holder %" PRIu64 " no turn", gateway->node + 1,
@@ -155,14 +145,14 @@ static void s_take_turn (sim_t *sim, gateway_t *gateway, bytes_t frame)
         s_read (sim, gateway);
 }
 
-bool turn_clients_have (bytes_t connection)
+static bool s_owns (bytes_t connection)
 {
     return connection.size == CONNECTION_BYTES;
 }
 
-void turn_clients_answer (sim_t *sim, bytes_t connection, bytes_t frame)
+static void s_answer (sim_t *sim, bytes_t connection, bytes_t frame)
 {
-    turn_clients_t *self = sim->turn_clients;
+    turn_clients_t *self = s_self (sim);
     gateway_t *gateway = self ? &self->items[connection.data[CONNECTION_BYTES - 1]] : NULL;
     if (gateway == NULL || gateway->activity == RESTS || connection.data[0] != gateway->serial)
         return;
@@ -193,7 +183,7 @@ void turn_clients_answer (sim_t *sim, bytes_t connection, bytes_t frame)
 
 static void s_pass (sim_t *sim, uint64_t length_us)
 {
-    turn_clients_t *self = sim->turn_clients;
+    turn_clients_t *self = s_self (sim);
     for (uint64_t end_us = sim->now_us + length_us; sim->now_us < end_us && !sim->failed;) {
         for (gateway_t *gateway = self->items; gateway < self->items + GATEWAYS_COUNT; gateway++)
             if (sim->nodes[gateway->node].paused_until_us > sim->now_us)
@@ -212,7 +202,7 @@ static void s_pass (sim_t *sim, uint64_t length_us)
 
 static void s_lose_messages (sim_t *sim)
 {
-    size_t count = sim->plan.nodes_count, from = rng_below (&sim->turn_clients->rng, count);
+    size_t count = sim->plan.nodes_count, from = rng_below (&s_self (sim)->rng, count);
     for (size_t i = 0; i < count; i++)
         sim->nodes[i].deaf_to = &sim->nodes[i == from ? (from + 1) % count : from];
     s_pass (sim, LOSS_US);
@@ -221,9 +211,9 @@ static void s_lose_messages (sim_t *sim)
     s_pass (sim, LOSSES_APART_US);
 }
 
-void turn_clients_play (sim_t *sim)
+static void s_play (sim_t *sim)
 {
-    turn_clients_t *self = sim->turn_clients = memory_new (1, sizeof *self);
+    turn_clients_t *self = workload_open (sim, &s_workload, sizeof *self);
     rng_seed (&self->rng, sim->plan.seed ^ 0x7475726e73);
     for (unsigned i = 0; i < 40; i++)
         s_lose_messages (sim);
@@ -234,7 +224,32 @@ void turn_clients_play (sim_t *sim)
     }
     self->ends = true;
     s_pass (sim, ASK_MS * MS_US);
-    free (self);
-    sim->turn_clients = NULL;
+    workload_close (sim, &s_workload);
     settle_await_peace (sim);
+}
+
+static const workload_t s_workload = {
+    .name = "turns",
+    .at_rest = s_play,
+    .owns_connection = s_owns,
+    .answer = s_answer,
+};
+
+bool turn_clients_direct (scenario_t *plan)
+{
+    if (plan->settings.n != 3 || plan->first_count < 3 || plan->first_count > 5 ||
+        plan->settings.value_bytes < 100 || plan->settings.policy == POLICY_LAST_WRITE_WINS)
+        return false;
+    scenario_drop_faults (plan);
+    scenario_add (plan, &s_workload);
+    plan->reconfigs_count = plan->cold_share = 0;
+    plan->nodes_count = plan->first_count;
+    plan->ops_count = plan->ops_given ? plan->ops_count : 50;
+    plan->flush_us = 5000 + (uint32_t) (plan->seed % 4) * 20000;
+    plan->link_jitter_us = 2000;
+    plan->link_delay_us = 100;
+    plan->settings.r = plan->settings.w = 2;
+    plan->settings.timeout_ms = 1000;
+    plan->settings.in_flight_count = 4096;
+    return true;
 }

@@ -15,11 +15,4 @@
 /*  Directs the story `turns`. */
 bool turn_clients_direct (scenario_t *plan);
 
-/*  Call at rest. */
-void turn_clients_play (sim_t *sim);
-
-/*  Returns true if the connection belongs to one of these clients. */
-bool turn_clients_have (bytes_t connection);
-void turn_clients_answer (sim_t *sim, bytes_t connection, bytes_t frame);
-
 #endif

@@ -7,8 +7,11 @@
 
 /*  Turns the plan into the story `users`. Returns false if the plan does not suit it. */
 bool user_operator_direct (scenario_t *plan);
-/*  Allocates sim->tokens, which the caller frees. */
-void user_operator_init (sim_t *sim);
+
+/*  The rest is for a workload that builds on this one. This function gives a plan the story's faults. */
+bool user_operator_plan (scenario_t *plan);
+/*  Adds the keys and the checker. With `secrets`, the nodes begin with the former secret, or none. */
+void user_operator_begin (sim_t *sim, bool secrets);
 /*  Runs the simulation through `count` changes of users, up to TOKENS_CHANGES_COUNT in all. */
 void user_operator_play (sim_t *sim, size_t count);
 /*  Lets the nodes compare their tables of users after the faults, and checks them. */

@@ -8,6 +8,7 @@
 #include "disk_faults.h"
 #include "faults.h"
 #include "messages/memory.h"
+#include "scenario_changes.h"
 #include "settle.h"
 #include "sim_node.h"
 #include "simulator/checkers/slot_table.h"
@@ -140,7 +141,7 @@ static void s_start_copy (sim_t *sim, shelf_t *shelves)
     s_watch (sim, "older-copy", "an older copy at another address");
 }
 
-void wrong_folders_play (sim_t *sim)
+static void s_play (sim_t *sim)
 {
     static void (*const acts[]) (sim_t *, shelf_t *) = {s_lose_all_owners, s_reuse_address,
                                                         s_start_copy, s_lose_two_owners};
@@ -171,4 +172,32 @@ void wrong_folders_lend_all (sim_t *sim, void (*play) (sim_t *sim))
     sim_pass (sim, sim->now_us + NEWS_US, false);
     s_put_back (sim, shelves);
     free (shelves);
+}
+
+static const workload_t s_workload = {.name = "wrong-folders", .after_load = s_play};
+
+/*  During the load, disks are lost one at a time, and no operator accepts a loss. */
+bool wrong_folders_direct (scenario_t *plan)
+{
+    static const fault_t wires[] = {FAULT_LOSS, FAULT_DUPLICATE, FAULT_REORDER};
+    rng_t rng;
+    rng_seed (&rng, plan->seed ^ 0x77726f6e67);
+    scenario_drop_faults (plan);
+    scenario_keep_three (plan);
+    scenario_add (plan, &s_workload);
+    plan->guards_last_copy = true;
+    plan->reconfigs_count = 0;
+    plan->nodes_count = plan->first_count = (uint32_t) scenario_between (&rng, 4, 6);
+    plan->settings.n = (uint8_t) scenario_between (&rng, 1, 3);
+    if (plan->settings.n == 1)
+        plan->settings.r = plan->settings.w = 1;
+    else
+        scenario_set_fault (plan, FAULT_WIPE, 4000000, 2000000);
+    for (size_t i = 0; i < sizeof wires / sizeof wires[0]; i++) {
+        plan->on[wires[i]] = rng_below (&rng, 2);
+        plan->rate[wires[i]] = plan->on[wires[i]] ? 20000 : 0;
+    }
+    plan->ops_count = plan->ops_given ? plan->ops_count : 100;
+    scenario_pace (plan);
+    return true;
 }

@@ -13,10 +13,11 @@
 
 #include "sim_state.h"
 
-void wrong_folders_play (sim_t *sim);
-
 /*  Calls `play` with all machines stopped, on empty folders and without seeds. Afterwards they
  *  start on their own folders. */
 void wrong_folders_lend_all (sim_t *sim, void (*play) (sim_t *sim));
+
+/*  Directs the story `wrong-folders`. */
+bool wrong_folders_direct (scenario_t *plan);
 
 #endif

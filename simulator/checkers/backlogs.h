@@ -12,8 +12,9 @@
 #define BACKLOGS_LOAD_US 75000000u
 #define BACKLOGS_AWAY_US 12000000u
 
-/*  Call for each message between two regions. */
-void backlogs_sent (sim_t *sim, const message_t *message);
+/*  Adds these measures to the run. */
+void backlogs_begin (sim_t *sim);
+/*  Takes them. Call this when the load is over. */
 void backlogs_check (sim_t *sim);
 
 #endif

@@ -1,13 +1,23 @@
 /*  counts.c - see counts.h. */
 #include "counts.h"
 
-#include "exemptions.h"
-#include "simulator/counter_clients.h"
-#include "read_quorum.h"
+#include <stdlib.h>
 
-static uint32_t s_adds (const sim_t *sim)
+#include "exemptions.h"
+#include "read_quorum.h"
+#include "hooks.h"
+#include "messages/memory.h"
+
+static const hooks_t s_hooks;
+
+counts_history_t *counts_history (const sim_t *sim)
 {
-    return sim->counter_clients != NULL ? sim->counter_clients->adds_count : 0;
+    return hooks_state (sim, &s_hooks);
+}
+
+uint32_t counts_adds (const sim_t *sim)
+{
+    return counts_history (sim) != NULL ? counts_history (sim)->adds_count : 0;
 }
 
 void counts_answer (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
@@ -16,7 +26,7 @@ void counts_answer (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
     add_reply_t added;
     const char *why = "";
     bool counted = attempt->add > 0;
-    added_once_t *add = counted ? &sim->counter_clients->adds[attempt->add - 1] : NULL;
+    added_once_t *add = counted ? &counts_history (sim)->adds[attempt->add - 1] : NULL;
     if (counted && status != STATUS_OK && status != STATUS_UNKNOWN)
         add->refused++;
     if (status != STATUS_OK)
@@ -51,17 +61,21 @@ static bool s_is_due (const sim_t *sim, const added_once_t *add, uint64_t since_
     if ((add->acked_us == 0 && add->refused >= add->sent) || add->acked_us >= since_us ||
         exemptions_of_write (sim, add->acked_us, add->forfeit, add->scope))
         return false;
-    return since_us == COUNTS_AT_REST ||
+    return since_us == HOOKS_AT_REST ||
            (!exemptions_apply (sim, EXEMPT_WEAK_QUORUM,
                                add->strict_us == 0 || add->strict_us >= since_us) &&
             !exemptions_of_unnoticed (sim, add->unnoticed) &&
             read_quorum_meets (sim, scope, add->strict_scope));
 }
 
-void counts_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us, locality_t scope)
+/*  A count must have each strict add that was acknowledged before `since_us`, and that meets the
+ *  read's scope. At rest it must have each acknowledged add. */
+static void s_key_read (sim_t *sim, uint32_t key, const get_reply_t *got, uint64_t since_us,
+                        locality_t scope)
 {
-    for (uint32_t i = 0; i < s_adds (sim); i++) {
-        const added_once_t *add = &sim->counter_clients->adds[i];
+    int64_t count = HAS (get_reply, got, count) ? got->count : 0;
+    for (uint32_t i = 0; i < counts_adds (sim); i++) {
+        const added_once_t *add = &counts_history (sim)->adds[i];
         unsigned times = (unsigned) (count >> 2 * add->place & 3);
         if (add->key != key)
             continue;
@@ -77,10 +91,11 @@ void counts_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us, l
     }
 }
 
-void counts_lose (sim_t *sim, uint32_t key, uint64_t adds, uint8_t unnoticed)
+/*  Notes that a disk has lost the key's increments whose digits are set in `adds`. */
+static void s_lose (sim_t *sim, uint32_t key, uint64_t adds, uint8_t unnoticed)
 {
-    for (uint32_t i = 0; adds != 0 && i < s_adds (sim); i++) {
-        added_once_t *add = &sim->counter_clients->adds[i];
+    for (uint32_t i = 0; adds != 0 && i < counts_adds (sim); i++) {
+        added_once_t *add = &counts_history (sim)->adds[i];
         if (add->key != key || (adds >> 2 * add->place & 3) == 0 || add->forfeit)
             continue;
         add->unnoticed |= unnoticed;
@@ -89,19 +104,44 @@ void counts_lose (sim_t *sim, uint32_t key, uint64_t adds, uint8_t unnoticed)
     }
 }
 
-void counts_settle (sim_t *sim, uint32_t key)
+static void s_disk_lost (sim_t *sim, const disk_loss_t *loss)
 {
-    for (uint32_t i = 0; i < s_adds (sim); i++)
-        if (sim->counter_clients->adds[i].key == key) {
-            sim->counter_clients->adds[i].lost = 0;
-            sim->counter_clients->adds[i].unnoticed = 0;
+    for (uint32_t key = 0; !loss->decided && key < sim->plan.keys_count; key++)
+        s_lose (sim, key, loss->before->adds[key] & ~loss->after->adds[key], loss->unnoticed);
+}
+
+static void s_key_settled (sim_t *sim, uint32_t key)
+{
+    for (uint32_t i = 0; i < counts_adds (sim); i++)
+        if (counts_history (sim)->adds[i].key == key) {
+            counts_history (sim)->adds[i].lost = 0;
+            counts_history (sim)->adds[i].unnoticed = 0;
         }
 }
 
-bool counts_at_risk (const sim_t *sim)
+static bool s_is_at_risk (const sim_t *sim)
 {
-    for (uint32_t i = 0; i < s_adds (sim); i++)
-        if (sim->counter_clients->adds[i].lost > 0)
+    for (uint32_t i = 0; i < counts_adds (sim); i++)
+        if (counts_history (sim)->adds[i].lost > 0)
             return true;
     return false;
+}
+
+static void s_clear (sim_t *sim)
+{
+    free (counts_history (sim)->adds);
+}
+
+static const hooks_t s_hooks = {
+    .key_read = s_key_read,
+    .disk_lost = s_disk_lost,
+    .is_at_risk = s_is_at_risk,
+    .key_settled = s_key_settled,
+    .clear = s_clear,
+};
+
+void counts_begin (sim_t *sim)
+{
+    counts_history_t *self = hooks_add (sim, &s_hooks, sizeof *self);
+    self->adds = memory_new (sim->plan.ops_count, sizeof *self->adds);
 }

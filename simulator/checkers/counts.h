@@ -9,20 +9,34 @@
 
 #include "simulator/sim_state.h"
 
-/*  Checks and records the reply to an add. */
+/*  One add, with all its tries. */
+typedef struct {
+    uint32_t key;
+    uint32_t place;     /* of its digit */
+    uint32_t sent;      /* tries */
+    uint32_t refused;   /* tries that the node refused without counting */
+    uint32_t lost;      /* disks with it that were lost since its owners were equal */
+    uint8_t unnoticed;  /* A node with such a disk may answer reads without the increment. */
+    bool forfeit;       /* `lost` has reached w: it may be gone (checkers/lost_disks.h) */
+    uint64_t acked_us;  /* when a node first answered `ok`; 0: never */
+    uint64_t strict_us; /* when a node first answered `ok` to a strict add; 0: never */
+    locality_t scope;   /* of the first answer */
+    locality_t strict_scope;
+} added_once_t;
+
+typedef struct {
+    added_once_t *adds; /* It has room for each operation of the plan. */
+    uint32_t adds_count;
+} counts_history_t;
+
+/*  Adds this checker to the run, with an empty history. */
+void counts_begin (sim_t *sim);
+/*  Returns that history, or NULL if the run does not have this checker. */
+counts_history_t *counts_history (const sim_t *sim);
+/*  Returns the number of adds in the history, or 0 if the run has none. */
+uint32_t counts_adds (const sim_t *sim);
+
+/*  Checks and records the reply to an add. One that only asks for a ticket needs no history. */
 void counts_answer (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame);
-
-/*  Judges a key's count. It must have each strict add that was acknowledged before `since_us` and
- *  meets the read's scope; with COUNTS_AT_REST, each acknowledged add. */
-#define COUNTS_AT_REST UINT64_MAX
-void counts_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us, locality_t scope);
-
-/*  Notes that a disk has lost the key's increments whose digits are set in `adds`. `unnoticed` has
- *  the LOSS_ bits (lost_disks.h) by which the disk's node may still answer reads. */
-void counts_lose (sim_t *sim, uint32_t key, uint64_t adds, uint8_t unnoticed);
-/*  The owners of the key are equal: earlier losses do not count any more. */
-void counts_settle (sim_t *sim, uint32_t key);
-/*  Whether a loss counts against some add. */
-bool counts_at_risk (const sim_t *sim);
 
 #endif

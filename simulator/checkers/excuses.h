@@ -7,11 +7,9 @@
 #include "simulator/sim_state.h"
 
 /*  Call after each step of the node. */
-void excuses_watch (sim_t *sim, const node_t *self, role_id_t role);
+void excuses_watch (sim_t *sim, const node_t *self);
 
 bool excuses_full_disk (const sim_t *sim, uint64_t since_us);
-/*  Returns true if a node of a shop has gone by a wrong time since `since_us`. */
-bool excuses_wrong_clock (const sim_t *sim, uint64_t since_us);
 /*  Returns true if a disk has failed since `since_us`, if a copy of the key is damaged, or if a
  *  rebuild after damage is under way. */
 bool excuses_bad_disk (sim_t *sim, uint32_t key, uint64_t since_us);

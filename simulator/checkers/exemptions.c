@@ -45,7 +45,7 @@ bool exemptions_of_replaced (const sim_t *sim, uint32_t put)
 
 bool exemptions_of_unnoticed (const sim_t *sim, unsigned how)
 {
-    if (sim->plan.split_brain && (how & LOSS_UNCLEAN)) /* lost_disks_reunite sets that bit too. */
+    if (sim->sides == SIDES_REUNITED && (how & LOSS_UNCLEAN)) /* see lost_disks_reunite */
         return exemptions_apply (sim, EXEMPT_SPLIT_BRAIN, true);
     return exemptions_apply (sim, EXEMPT_RESTORED_FOLDER, how & LOSS_UNNOTICED) ||
            exemptions_apply (sim, EXEMPT_POWER_CUT, how & LOSS_UNCLEAN);

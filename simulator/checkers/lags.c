@@ -3,8 +3,9 @@
 
 #include "exemptions.h"
 #include "inventory.h"
-#include "simulator/counter_clients.h"
+#include "counts.h"
 #include "ttl.h"
+#include "hooks.h"
 
 #define SILENCE_SLACK_US 500000u /* A node's actors need this long to pass the news on. */
 
@@ -15,6 +16,20 @@ typedef struct {
     bool all;          /* All members of the cluster have made the claim. */
     uint64_t since_us; /* when the members were asked */
 } claim_of_lag_t;
+
+typedef struct {
+    uint64_t level_us[SIM_NODES];       /* when each node was last asked, and reported no lag */
+    uint32_t followers[LIMIT_REGIONS];  /* the nodes that knew of each region's replicas, as bits */
+    uint64_t crossed_us[LIMIT_REGIONS]; /* when all nodes of each region at once had no lag */
+    uint64_t even_us;                   /* when all members at once last had no lag */
+} lags_t;
+
+static const hooks_t s_hooks;
+
+static lags_t *s_self (const sim_t *sim)
+{
+    return hooks_state (sim, &s_hooks);
+}
 
 /*  Returns true if the node is a member that runs, or may run again. */
 static bool s_lives (const node_t *node)
@@ -67,8 +82,8 @@ static void s_check (sim_t *sim, const claim_of_lag_t *claim)
             s_is_missing (sim, i, there, anywhere))
             s_report (sim, claim, change->scope, change->lost > 0, "change", i, change->key);
     }
-    for (uint32_t i = 0; sim->plan.counts && i < sim->counter_clients->adds_count; i++) {
-        const added_once_t *increment = &sim->counter_clients->adds[i];
+    for (uint32_t i = 0; i < counts_adds (sim); i++) {
+        const added_once_t *increment = &counts_history (sim)->adds[i];
         uint64_t missing = anywhere->adds[increment->key] & ~there->adds[increment->key];
         if (increment->acked_us > 0 && increment->acked_us < claim->since_us &&
             (missing >> 2 * increment->place & 3))
@@ -100,7 +115,7 @@ static bool s_are_level (const sim_t *sim, unsigned regions, uint64_t sent_us)
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         const node_t *node = &sim->nodes[i];
         if ((regions >> node->region & 1) && (s_lives (node) || node->standing == STANDING_DEAD) &&
-            sim->regions.level_us[i] != sent_us)
+            s_self (sim)->level_us[i] != sent_us)
             return false;
     }
     return true;
@@ -110,7 +125,7 @@ static bool s_are_level (const sim_t *sim, unsigned regions, uint64_t sent_us)
  *  of `remote` is unknown. */
 static bool s_all_follow (const sim_t *sim, unsigned regions, uint8_t remote)
 {
-    return (s_living (sim, regions) & ~sim->regions.followers[remote]) == 0;
+    return (s_living (sim, regions) & ~s_self (sim)->followers[remote]) == 0;
 }
 
 static void s_check_silence (sim_t *sim, size_t node, uint64_t asked_us,
@@ -126,7 +141,8 @@ static void s_check_silence (sim_t *sim, size_t node, uint64_t asked_us,
                   node + 1, (double) region->silent / 1e3, (double) (asked_us - heard_us) / 1e6);
 }
 
-void lags_status (sim_t *sim, const call_t *attempt, const status_reply_t *status)
+/*  Requests for `status` that were sent at one time are one command. */
+static void s_status_read (sim_t *sim, const call_t *attempt, const status_reply_t *status)
 {
     size_t node = attempt->node; /* This node may have forwarded the request. */
     for (size_t i = 0; sim->plan.plot == PLOT_CUTS && i < sim->plan.nodes_count; i++)
@@ -140,10 +156,10 @@ void lags_status (sim_t *sim, const call_t *attempt, const status_reply_t *statu
     for (size_t i = 0; i < status->regions.count; i++)
         if (status->regions.items[i].lag > 0 && s_can_lag (&status->regions.items[i]))
             return;
-    sim->regions.level_us[node] = attempt->sent_us;
+    s_self (sim)->level_us[node] = attempt->sent_us;
     for (uint8_t remote = 0; remote < sim->plan.regions_count; remote++) {
-        sim->regions.followers[remote] &= ~(1u << node);
-        sim->regions.followers[remote] |= (uint32_t) s_follows (sim, status, remote) << node;
+        s_self (sim)->followers[remote] &= ~(1u << node);
+        s_self (sim)->followers[remote] |= (uint32_t) s_follows (sim, status, remote) << node;
     }
     if (!s_are_level (sim, 1u << region, attempt->sent_us))
         return;
@@ -152,11 +168,11 @@ void lags_status (sim_t *sim, const call_t *attempt, const status_reply_t *statu
     claim.all = s_are_level (sim, ~0u, attempt->sent_us) &&
                 status->members.count <= (size_t) __builtin_popcount (s_living (sim, ~0u));
     claim.sources = claim.all ? ~0u : 1u << region;
-    sim->regions.crossed_us[region] = attempt->sent_us;
+    s_self (sim)->crossed_us[region] = attempt->sent_us;
     trace_say (&sim->trace, sim->now_us, "no member%s reports a lag",
                claim.all ? "" : " of its region");
     if (claim.all)
-        sim->regions.even_us = attempt->sent_us;
+        s_self (sim)->even_us = attempt->sent_us;
     for (; claim.remote < sim->plan.regions_count; claim.remote++)
         if ((claim.all || claim.remote != region) && s_follows (sim, status, claim.remote) &&
             !exemptions_apply (sim, EXEMPT_UNKNOWN_LAG,
@@ -166,8 +182,20 @@ void lags_status (sim_t *sim, const call_t *attempt, const status_reply_t *statu
 
 bool lags_are_open (const sim_t *sim)
 {
-    bool open = sim->regions.written_us > sim->regions.even_us;
+    bool open = sim->regions.written_us > s_self (sim)->even_us;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        open |= sim->nodes[i].lost_us > sim->regions.even_us;
+        open |= sim->nodes[i].lost_us > s_self (sim)->even_us;
     return open;
+}
+
+uint64_t lags_crossed_us (const sim_t *sim, uint8_t region)
+{
+    return s_self (sim)->crossed_us[region];
+}
+
+static const hooks_t s_hooks = {.status_read = s_status_read};
+
+void lags_begin (sim_t *sim)
+{
+    hooks_add (sim, &s_hooks, sizeof (lags_t));
 }

@@ -17,10 +17,12 @@
 
 #include "simulator/sim_state.h"
 
+/*  Adds this checker to the run. */
+void lags_begin (sim_t *sim);
+
+/*  Returns when all nodes of the region at once last reported no lag, or 0. */
+uint64_t lags_crossed_us (const sim_t *sim, uint8_t region);
 /*  Returns true if a write was acknowledged or a disk lost since all members reported no lag. */
 bool lags_are_open (const sim_t *sim);
-
-/*  Takes the reply `ok` to a `status`. Requests that were sent at one time are one command. */
-void lags_status (sim_t *sim, const call_t *attempt, const status_reply_t *status);
 
 #endif

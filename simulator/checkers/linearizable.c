@@ -6,13 +6,22 @@
 #include "exemptions.h"
 #include "simulator/names.h"
 #include "one_machine.h"
-#include "voting.h"
+#include "chosen_writes.h"
 #include "wrong_clock.h"
+#include "hooks.h"
+#include "lost_disks.h"
+
+static const hooks_t s_hooks;
+
+lock_history_t *linearizable_history (const sim_t *sim)
+{
+    return hooks_state (sim, &s_hooks);
+}
 
 static void s_fail (sim_t *sim, const char *checker, unsigned key, unsigned number,
                     const char *what)
 {
-    if (!sim->locks->keys[key].forfeit)
+    if (!linearizable_history (sim)->keys[key].forfeit)
         sim_fail (sim, checker, "write %u of lock-%u %s", number, key, what);
 }
 
@@ -51,7 +60,7 @@ static uint64_t s_earliest_us (const lock_write_t *write)
 static void s_check_values (sim_t *sim, const char *checker, unsigned key, uint64_t shown,
                             uint64_t sent_us, const lock_write_t *own)
 {
-    const lock_key_t *self = &sim->locks->keys[key];
+    const lock_key_t *self = &linearizable_history (sim)->keys[key];
     for (unsigned i = 0; i < self->count; i++) {
         const lock_write_t *value = &self->writes[i];
         bool may_go = value->kind == LOCK_DELETE || value->kind == LOCK_RENEW ||
@@ -139,7 +148,7 @@ static bool s_may_follow (const sim_t *sim, const lock_key_t *self, uint64_t fou
 
 static void s_check_effect (sim_t *sim, unsigned key, unsigned number)
 {
-    lock_key_t *self = &sim->locks->keys[key];
+    lock_key_t *self = &linearizable_history (sim)->keys[key];
     lock_write_t *write = &self->writes[number];
     write->effective = true;
     if (!s_is_conditional (write))
@@ -175,7 +184,7 @@ static void s_note_missed (lock_key_t *self, const lock_view_t *view)
 
 void linearizable_read (sim_t *sim, unsigned key, const lock_view_t *view, bool decided)
 {
-    lock_key_t *self = &sim->locks->keys[key];
+    lock_key_t *self = &linearizable_history (sim)->keys[key];
     if (view->shown >> self->count != 0)
         s_fail (sim, "decided-value", key, self->count,
                 "or a later one is shown, but was not sent");
@@ -197,21 +206,21 @@ void linearizable_read (sim_t *sim, unsigned key, const lock_view_t *view, bool 
 
 void linearizable_tried (sim_t *sim, unsigned key, unsigned number)
 {
-    lock_write_t *write = &sim->locks->keys[key].writes[number];
+    lock_write_t *write = &linearizable_history (sim)->keys[key].writes[number];
     write->tries++;
     write->missed = false;
 }
 
 void linearizable_answered (sim_t *sim, unsigned key, unsigned number)
 {
-    lock_write_t *write = &sim->locks->keys[key].writes[number];
+    lock_write_t *write = &linearizable_history (sim)->keys[key].writes[number];
     write->answers++;
     write->ended_us = sim->now_us;
 }
 
 void linearizable_acked (sim_t *sim, unsigned key, unsigned number, uint64_t revision)
 {
-    lock_key_t *self = &sim->locks->keys[key];
+    lock_key_t *self = &linearizable_history (sim)->keys[key];
     lock_write_t *write = &self->writes[number];
     if (write->acked_us > 0 && write->revision != revision)
         s_fail (sim, "once", key, number, "has made two revisions");
@@ -228,7 +237,7 @@ void linearizable_acked (sim_t *sim, unsigned key, unsigned number, uint64_t rev
 
 void linearizable_refused (sim_t *sim, unsigned key, unsigned number)
 {
-    lock_key_t *self = &sim->locks->keys[key];
+    lock_key_t *self = &linearizable_history (sim)->keys[key];
     lock_write_t *write = &self->writes[number];
     bool alone = self->purged == 0;
     for (const lock_write_t *other = self->writes; other < self->writes + self->count; other++) {
@@ -247,11 +256,12 @@ void linearizable_refused (sim_t *sim, unsigned key, unsigned number)
         s_check_effect (sim, key, number);
 }
 
-void linearizable_watch_time (sim_t *sim, const node_t *node)
+/*  Notes by how much a coordinator's time may be wrong while values live. */
+static void s_after_step (sim_t *sim, const node_t *node, role_id_t role, const event_t *)
 {
-    int64_t error_ms = sim->locks != NULL ? wrong_clock_excused_ms (sim, node) : 0;
-    for (unsigned key = 0; error_ms != 0 && key < sim->locks->used; key++) {
-        lock_key_t *self = &sim->locks->keys[key];
+    int64_t error_ms = role == ROLE_COORDINATOR ? wrong_clock_excused_ms (sim, node) : 0;
+    for (unsigned key = 0; error_ms != 0 && key < linearizable_history (sim)->used; key++) {
+        lock_key_t *self = &linearizable_history (sim)->keys[key];
         for (lock_write_t *write = self->writes; write < self->writes + self->count; write++) {
             int64_t *max_ms = error_ms > 0 ? &write->ahead_ms : &write->behind_ms;
             if (write->expires_us > sim->now_us && llabs (error_ms) > *max_ms)
@@ -260,13 +270,18 @@ void linearizable_watch_time (sim_t *sim, const node_t *node)
     }
 }
 
-void linearizable_purged (sim_t *sim, const purge_t *purge)
+/*  Notes the keys that a purge removes. */
+static void s_sent (sim_t *sim, node_t *, const node_t *, const effect_t *effect)
 {
-    for (size_t i = 0; sim->locks != NULL && i < purge->entries.count; i++) {
+    const purge_t *purge = &effect->message->purge;
+    if (effect->message->type != MESSAGE_purge ||
+        (purge->step != PURGE_REMOVE && purge->step != PURGE_DROP))
+        return;
+    for (size_t i = 0; i < purge->entries.count; i++) {
         uint32_t key = names_lock_number (purge->entries.items[i].key);
         if (key >= LOCK_KEYS_COUNT)
             continue;
-        lock_key_t *self = &sim->locks->keys[key];
+        lock_key_t *self = &linearizable_history (sim)->keys[key];
         /* The purged revision may be one that no client has seen yet. */
         uint64_t time_us = sim->wall_ms * 1000 + sim->now_us;
         self->purged = self->reported >= time_us ? self->reported + 1 : time_us;
@@ -276,43 +291,62 @@ void linearizable_purged (sim_t *sim, const purge_t *purge)
 /*  Makes the keys from `first` on forfeit if a majority of their owners may have lost data. */
 static void s_note_losses (sim_t *sim, unsigned first)
 {
-    lock_history_t *self = sim->locks;
+    lock_history_t *self = linearizable_history (sim);
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         if (!sim->nodes[i].lost)
             self->lost &= ~(1u << i);
     int n = sim->plan.first_n > 0 ? sim->plan.min_n : sim->plan.settings.n;
     for (unsigned key = first; key < self->used; key++) {
         const lock_key_t *lock = &self->keys[key];
-        unsigned vacated = lock->count > 0 ? voting_vacated (sim, lock->writes[0].sent_us) : 0;
+        unsigned vacated =
+            lock->count > 0 ? chosen_writes_vacated (sim, lock->writes[0].sent_us) : 0;
         self->keys[key].forfeit |= (int) one_machine_count (sim, self->lost | vacated) > n / 2;
     }
 }
 
 void linearizable_open_key (sim_t *sim)
 {
-    if (sim->locks->used < LOCK_KEYS_COUNT)
-        s_note_losses (sim, sim->locks->used++);
+    if (linearizable_history (sim)->used < LOCK_KEYS_COUNT)
+        s_note_losses (sim, linearizable_history (sim)->used++);
 }
 
-void linearizable_lose (sim_t *sim, const node_t *node, bool only_unflushed)
+static void s_disk_lost (sim_t *sim, const disk_loss_t *loss)
 {
-    if (sim->locks == NULL)
-        return;
-    for (unsigned key = 0; key < sim->locks->used; key++)
-        sim->locks->keys[key].unflushed |= only_unflushed;
+    const node_t *node = loss->node;
+    bool only_unflushed = loss->how == LOSS_UNCLEAN;
+    for (unsigned key = 0; key < linearizable_history (sim)->used; key++)
+        linearizable_history (sim)->keys[key].unflushed |= only_unflushed;
     /* Reckless runs may lose other disks beside a region. */
     if (only_unflushed || ((sim->regions.lost >> node->region & 1) && !sim->plan.reckless)) {
         s_note_losses (sim, 0);
         return;
     }
-    sim->locks->lost |= 1u << node->index;
+    linearizable_history (sim)->lost |= 1u << node->index;
     s_note_losses (sim, 0);
     linearizable_lose_voters (sim, 1u << node->index);
 }
 
 void linearizable_lose_voters (sim_t *sim, unsigned nodes)
 {
-    bool loses = sim->locks != NULL && voting_may_lose (sim, nodes);
-    for (unsigned key = 0; loses && key < sim->locks->used; key++)
-        sim->locks->keys[key].forfeit = sim->locks->keys[key].lost_decider = true;
+    bool loses = linearizable_history (sim) != NULL && chosen_writes_may_lose (sim, nodes);
+    for (unsigned key = 0; loses && key < linearizable_history (sim)->used; key++)
+        linearizable_history (sim)->keys[key].forfeit =
+            linearizable_history (sim)->keys[key].lost_decider = true;
+}
+
+static void s_rows_stored (sim_t *sim)
+{
+    chosen_writes_check (sim, linearizable_history (sim));
+}
+
+static const hooks_t s_hooks = {
+    .after_step = s_after_step,
+    .sent = s_sent,
+    .rows_stored = s_rows_stored,
+    .disk_lost = s_disk_lost,
+};
+
+void linearizable_begin (sim_t *sim)
+{
+    hooks_add (sim, &s_hooks, sizeof (lock_history_t));
 }

@@ -16,9 +16,9 @@
 #ifndef CARTWHEEL_SIM_LINEARIZABLE_H
 #define CARTWHEEL_SIM_LINEARIZABLE_H
 
-#include "simulator/sim_state.h"
+#include "simulator/names.h"
 
-#define LOCK_KEYS_COUNT 16u
+#define LOCK_KEYS_COUNT NAMES_LOCKS_COUNT
 #define LOCK_WRITES_COUNT 50u /* per key; each write has a bit in sets and in the key's counter */
 
 /*  The reply to a read, or to a conditional write. */
@@ -77,6 +77,11 @@ typedef struct lock_history {
     unsigned lost; /* nodes that have lost data since all slots were ready, as bits */
 } lock_history_t;
 
+/*  Adds this checker to the run, with an empty history. */
+void linearizable_begin (sim_t *sim);
+/*  Returns that history, or NULL if the run does not have this checker. */
+lock_history_t *linearizable_history (const sim_t *sim);
+
 /*  Takes the next unused key, if there is one. */
 void linearizable_open_key (sim_t *sim);
 
@@ -90,13 +95,8 @@ void linearizable_acked (sim_t *sim, unsigned key, unsigned number, uint64_t rev
 /*  Call when the last try of a write is answered `changed`. */
 void linearizable_refused (sim_t *sim, unsigned key, unsigned number);
 
-/*  Call after each step of the node's coordinator. It does nothing without plan.locks. */
-void linearizable_watch_time (sim_t *sim, const node_t *node);
-
-/*  These functions note a purge and a node's loss of data. They do nothing without plan.locks. */
-void linearizable_purged (sim_t *sim, const purge_t *purge);
-void linearizable_lose (sim_t *sim, const node_t *node, bool only_unflushed);
-/*  Call before these nodes (bits) of one region lose their data together. */
+/*  Call before these nodes (bits) of one region lose their data together. It does nothing in a
+ *  run without this checker. */
 void linearizable_lose_voters (sim_t *sim, unsigned nodes);
 
 #endif

@@ -5,9 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "counts.h"
-#include "linearizable.h"
-#include "one_redis.h"
 #include "membership.h"
 #include "core/hash.h"
 #include "actors/replica/metadata_store.h"
@@ -16,7 +13,6 @@
 #include "messages/memory.h"
 #include "slot_acks.h"
 #include "store/record.h"
-#include "simulator/shop_history.h"
 #include "slot_table.h"
 #include "inventory.h"
 
@@ -36,19 +32,17 @@ void lost_disks_clear (sim_t *sim)
 
 /* ---- losing ---- */
 
-/*  Whether the loss took something of the key. */
-static bool s_took_key (uint32_t key, const inventory_t *before, const inventory_t *after,
-                        unsigned how)
+bool lost_disks_took_key (const disk_loss_t *loss, uint32_t key)
 {
-    if (before->states[key] == 0 || (how & LOSS_AGAIN))
+    if (loss->before->states[key] == 0 || (loss->how & LOSS_AGAIN))
         return false;
-    return (how & LOSS_UNNOTICED) || before->states[key] != after->states[key];
+    return (loss->how & LOSS_UNNOTICED) || loss->before->states[key] != loss->after->states[key];
 }
 
 /*  Whether the loss took the disk's copy of the change. */
-static bool s_took (const sim_t *sim, uint32_t index, const inventory_t *before,
-                    const inventory_t *after, unsigned how)
+static bool s_took (const sim_t *sim, uint32_t index, const disk_loss_t *loss)
 {
+    const inventory_t *before = loss->before, *after = loss->after;
     const past_write_t *change = &sim->history.changes[index];
     if (!change->remove && set_has (before->puts, index))
         return !set_has (after->puts, index) ||
@@ -56,7 +50,7 @@ static bool s_took (const sim_t *sim, uint32_t index, const inventory_t *before,
     /* If no write has replaced the value and the disk lacks it, the disk never had it. */
     if (!change->remove && !set_has (sim->history.touched, index))
         return false;
-    return s_took_key (change->key, before, after, how);
+    return lost_disks_took_key (loss, change->key);
 }
 
 /*  From here on, a new version of one of the node's slots means that the slot was rebuilt. A
@@ -84,16 +78,19 @@ static void s_ask_renewal (sim_t *sim, const node_t *node)
 void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigned how)
 {
     inventory_t *after = inventory_new (sim, node);
-    uint8_t unnoticed = how & (LOSS_UNNOTICED | LOSS_UNCLEAN);
-    /* For a whole region, region_loss.h has decided what is forfeit. */
-    bool decided = sim->plan.plot == PLOT_LOSS && node->standing == STANDING_DEAD;
+    const disk_loss_t loss = {.node = node,
+                              .before = *before_p,
+                              .after = after,
+                              .how = how,
+                              .unnoticed = how & (LOSS_UNNOTICED | LOSS_UNCLEAN),
+                              .decided =
+                                  sim->plan.plot == PLOT_LOSS && node->standing == STANDING_DEAD};
     history_touch (&sim->history);
     for (uint32_t i = 0; i < sim->history.changes_count; i++) {
         past_write_t *change = &sim->history.changes[i];
         /* The node may keep its own record of the put, and yet lose the hint for another owner. */
         change->hint_lost |= set_has ((*before_p)->hinted, i) && !set_has (after->hinted, i);
-        if (change->sent == 0 || (decided && !change->forfeit) ||
-            !s_took (sim, i, *before_p, after, how))
+        if (change->sent == 0 || (loss.decided && !change->forfeit) || !s_took (sim, i, &loss))
             continue;
         change->lost++;
         if (change->minter == node->index + 1)
@@ -101,25 +98,17 @@ void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigne
         trace_say (&sim->trace, sim->now_us,
                    "node%zu loses change %u of key-%u, acknowledged at %u", node->index + 1, i,
                    change->key, change->acked_w);
-        change->unnoticed |= unnoticed;
+        change->unnoticed |= loss.unnoticed;
         if (change->lost >= change->w && !change->forfeit) {
             change->forfeit = true;
             sim->score.forfeits += change->acked_us > 0;
         }
     }
-    for (uint32_t key = 0; !decided && key < sim->plan.keys_count; key++)
-        counts_lose (sim, key, (*before_p)->adds[key] & ~after->adds[key], unnoticed);
-    for (uint32_t key = 0; sim->plan.shop && key < sim->plan.keys_count; key++)
-        if (s_took_key (key, *before_p, after, how))
-            shop_history_lose (sim, key, unnoticed);
-        else if ((how & LOSS_UNNOTICED) && sim->plan.first_n > 0)
-            shop_history_doubt (&sim->shop[key], unnoticed); /* It may serve a closed slot. */
-    inventory_destroy (&after);
-    inventory_destroy (before_p);
     node->lost_us = sim->now_us;
     node->lost = true;
-    linearizable_lose (sim, node, how == LOSS_UNCLEAN);
-    one_redis_lose (sim, how == LOSS_UNCLEAN);
+    HOOKS_CALL (sim, disk_lost, &loss);
+    inventory_destroy (&after);
+    inventory_destroy (before_p);
     slot_acks_lost (sim, node);
     if (!(how & LOSS_RECORD))
         s_ask_renewal (sim, node);
@@ -175,7 +164,9 @@ static bool s_is_equal (sim_t *sim, uint32_t key, inventory_t *const *inventorie
 
 void lost_disks_settle (sim_t *sim)
 {
-    bool pending = counts_at_risk (sim) || shop_history_at_risk (sim);
+    bool pending = false;
+    for (size_t i = 0; i < sim->checkers_count && !pending; i++)
+        pending = sim->checkers[i].table->is_at_risk && sim->checkers[i].table->is_at_risk (sim);
     for (uint32_t i = 0; i < sim->history.changes_count && !pending; i++)
         pending = sim->history.changes[i].lost > 0 || sim->history.changes[i].unnoticed;
     if ((lost_disks_whole (sim) && !pending) || !membership_whole (sim) ||
@@ -192,9 +183,7 @@ void lost_disks_settle (sim_t *sim)
     for (uint32_t key = 0; key < sim->plan.keys_count; key++) {
         bool equal = s_is_equal (sim, key, inventories);
         if (equal)
-            counts_settle (sim, key);
-        if (equal && sim->plan.shop)
-            shop_history_settle (sim, key);
+            HOOKS_CALL (sim, key_settled, key);
         for (uint32_t i = 0; i < sim->history.changes_count; i++) {
             past_write_t *change = &sim->history.changes[i];
             if (change->key != key)

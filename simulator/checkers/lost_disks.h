@@ -15,7 +15,7 @@
 #define CARTWHEEL_SIM_LOST_DISKS_H
 
 #include "simulator/sim_state.h"
-#include "inventory.h"
+#include "hooks.h"
 
 #define LOSS_UNNOTICED 1u /* the node may answer reads before it notices the loss */
 #define LOSS_UNCLEAN 2u   /* it may answer reads before it has asked all other owners */
@@ -28,6 +28,9 @@ void lost_disks_clear (sim_t *sim);
 /*  Counts a loss: the difference between `before`, which this takes, and the node's current store.
  *  `how` has LOSS_ bits. */
 void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigned how);
+
+/*  Returns true if the loss took something of the key. */
+bool lost_disks_took_key (const disk_loss_t *loss, uint32_t key);
 
 /*  Call when the sides of a split brain agree again. The owners that stay may lack the writes of
  *  the other side, until their keys are repaired. */

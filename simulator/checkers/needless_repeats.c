@@ -1,33 +1,23 @@
 /*  needless_repeats.c - see needless_repeats.h. */
 #include "needless_repeats.h"
 
-#include <stdlib.h>
-
 #include "core/hash.h"
-#include "messages/memory.h"
+#include "hooks.h"
 
 #define PLACES_COUNT 65536u
 
 /*  The hashes of recent messages. A newer one takes the place of an older one. */
-struct sent_set {
+typedef struct {
     uint64_t hashes[PLACES_COUNT];
-};
+} sent_set_t;
 
-void needless_repeats_begin (sim_t *sim)
-{
-    sim->sent = memory_new (1, sizeof *sim->sent);
-}
+static const hooks_t s_hooks;
 
-void needless_repeats_end (sim_t *sim)
+static void s_sent (sim_t *sim, node_t *from, const node_t *to, const effect_t *effect)
 {
-    free (sim->sent);
-    sim->sent = NULL;
-}
-
-void needless_repeats_sent (sim_t *sim, const node_t *from, const node_t *to,
-                            const message_t *message)
-{
-    if (sim->sent == NULL || message->from.role != ROLE_COORDINATOR)
+    sent_set_t *self = hooks_state (sim, &s_hooks);
+    const message_t *message = effect->message;
+    if (message->from.role != ROLE_COORDINATOR)
         return;
     struct {
         uint64_t request, slot, content, type, from, to;
@@ -47,9 +37,21 @@ void needless_repeats_sent (sim_t *sim, const node_t *from, const node_t *to,
     } else
         return;
     uint64_t hash = hash_bytes (bytes_view (&sent, sizeof sent));
-    uint64_t *place = &sim->sent->hashes[hash % PLACES_COUNT];
+    uint64_t *place = &self->hashes[hash % PLACES_COUNT];
     if (*place == hash)
         sim_fail (sim, "needless-repeat", "node%zu sends node%zu a %s again, and none was lost",
                   from->index + 1, to->index + 1, message_schema (message->type)->name);
     *place = hash;
+}
+
+static const hooks_t s_hooks = {.sent = s_sent};
+
+void needless_repeats_begin (sim_t *sim)
+{
+    hooks_add (sim, &s_hooks, sizeof (sent_set_t));
+}
+
+void needless_repeats_end (sim_t *sim)
+{
+    hooks_remove (sim, &s_hooks);
 }

@@ -12,7 +12,4 @@
 void needless_repeats_begin (sim_t *sim);
 void needless_repeats_end (sim_t *sim);
 
-void needless_repeats_sent (sim_t *sim, const node_t *from, const node_t *to,
-                            const message_t *message);
-
 #endif

@@ -39,7 +39,7 @@ bool one_machine_is_late (const sim_t *sim, const node_t *node)
 bool one_machine_is_strict (const sim_t *sim)
 {
     if (sim->plan.sharded) /* The shards of a lone node each count. */
-        return sim->plan.first_count - sim->plan.shards_count > 1 && !sim->plan.any_order;
+        return sim->plan.first_count - sim->plan.shards_count > 1 && !sim->plan.lone_at_times;
     if (sim->plan.machines_count == 0)
         return false;
     for (size_t i = 0; i < sim->plan.reconfigs_count; i++)
@@ -58,7 +58,7 @@ bool one_machine_is_crowded (sim_t *sim, uint32_t partition)
 
 void one_machine_watch (sim_t *sim, node_t *self)
 {
-    if (!sim->plan.any_order)
+    if (!sim->plan.lone_at_times)
         return;
     const actor_t *coordinator = &self->actors[ROLE_COORDINATOR];
     uint32_t known[LIMIT_REGIONS] = {0};
@@ -76,8 +76,9 @@ void one_machine_watch (sim_t *sim, node_t *self)
 /*  Returns true if the shards of `node` may each have counted for the attempt. */
 static bool s_counts_shards (const sim_t *sim, const call_t *attempt, const node_t *node)
 {
-    return sim->plan.any_order ? sim->nodes[attempt->node].lone_us[node->region] >= attempt->sent_us
-                               : !one_machine_is_strict (sim);
+    return sim->plan.lone_at_times
+               ? sim->nodes[attempt->node].lone_us[node->region] >= attempt->sent_us
+               : !one_machine_is_strict (sim);
 }
 
 /*  Returns a partition of which the node, a first shard, has two replicas, or -1. */
@@ -111,7 +112,7 @@ void one_machine_settle (sim_t *sim, node_t *node, uint32_t nodes, uint32_t n)
 
 void one_machine_check_replicas (sim_t *sim)
 {
-    if (sim->plan.any_order)
+    if (sim->plan.lone_at_times)
         s_check_shards (sim);
     uint32_t members = 0;
     bool always = sim->plan.sharded && one_machine_is_strict (sim);
@@ -135,7 +136,8 @@ void one_machine_check_acks (sim_t *sim, const call_t *attempt, uint32_t holding
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         lone |= (holding >> i & 1) && s_counts_shards (sim, attempt, &sim->nodes[i]);
     /* The clients of `any-order` give no w, so only the reply tells how many nodes have counted. */
-    uint32_t w = sim->plan.any_order && change->acked_us == sim->now_us ? change->acks : change->w;
+    uint32_t w =
+        sim->plan.lone_at_times && change->acked_us == sim->now_us ? change->acks : change->w;
     if (!exemptions_apply (sim, EXEMPT_LONE_NODE, lone) &&
         change->lost + one_machine_count (sim, holding) < w)
         sim_fail (sim, "one-machine",
@@ -158,7 +160,7 @@ void one_machine_check_read (sim_t *sim, uint32_t index)
         return;
     const ring_t *ring = ((const coordinator_t *) node->actors[ROLE_COORDINATOR].core)->ring;
     uint32_t r = read->r;
-    if (sim->plan.any_order && r == 1) /* Its clients give no r either. */
+    if (sim->plan.lone_at_times && r == 1) /* Its clients give no r either. */
         r = quorum_rule (ring, &node->settings, slot_table_partition (sim, read->key)).r;
     if (r > 1 && !exemptions_apply (sim, EXEMPT_LONE_NODE, s_counts_shards (sim, read, node)) &&
         sim->nodes[node->first].reached_us < read->sent_us)

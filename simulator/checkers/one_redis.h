@@ -64,7 +64,12 @@ typedef struct redis_history {
     uint64_t misled_first_us; /* when a node first ran with a wrong clock; 0: never */
     uint64_t misled_us;       /* when one last did */
     uint64_t starts;          /* of nodes, before the first key was opened */
+    bool all_types;           /* The clients use all types and expiry times, and some hang up. */
 } redis_history_t;
+
+/*  Adds this checker to the run, with an empty history. */
+void one_redis_begin (sim_t *sim, bool all_types);
+redis_history_t *one_redis_history (const sim_t *sim);
 
 /*  Returns true if the request goes to a node, and not to a gateway. */
 bool one_redis_is_native (const redis_request_t *request);
@@ -82,11 +87,6 @@ int64_t one_redis_number (bytes_t text);
 void one_redis_open_key (sim_t *sim, unsigned uses);
 /*  Lowers the key's `forfeit_us` to this time, at which a write has merged. */
 void one_redis_forfeit (redis_key_t *key, uint64_t since_us);
-
-/*  These functions note a node's step, and its loss of data. They do nothing without plan.redis.
- *  The value of a SET tells the number of its command. */
-void one_redis_watch (sim_t *sim, const node_t *node, const message_t *message);
-void one_redis_lose (sim_t *sim, bool only_unflushed);
 
 /*  Returns true if a member has a proposal for the key that a decided get would commit. */
 bool one_redis_has_proposal (const sim_t *sim, unsigned key);

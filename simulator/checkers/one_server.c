@@ -149,7 +149,7 @@ void one_server_write (sim_t *sim, shop_key_t *key, const shop_write_t *write,
 
 void one_server_count (sim_t *sim, const shop_write_t *write, unsigned field, int64_t count)
 {
-    const shop_key_t *key = &sim->shop[write->id[0]];
+    const shop_key_t *key = shop_history_key (sim, write->id[0]);
     const shop_server_t *self = &key->server;
     /* The reply to a resend has the count of a later moment. */
     if (self->left || self->last != write || self->end_ms <= clocks_reached_ms (sim))
@@ -188,7 +188,7 @@ static bool s_is_outdated (const sim_t *sim, const shop_key_t *key, const shop_r
 static void s_compare_field (sim_t *sim, const shop_read_t *read, unsigned field, uint64_t wall_ms)
 {
     const call_t *attempt = &sim->history.attempts[read->attempt];
-    const shop_key_t *key = &sim->shop[attempt->key];
+    const shop_key_t *key = shop_history_key (sim, attempt->key);
     for (unsigned i = 0; i < key->count; i++) {
         uint64_t ends_ms = s_min (s_ends (&key->server, field, i), key->server.end_ms);
         uint64_t told_ms = read->ends_ms[field][i];
@@ -208,7 +208,7 @@ static void s_compare_field (sim_t *sim, const shop_read_t *read, unsigned field
 void one_server_read (sim_t *sim, shop_read_t *read)
 {
     const call_t *attempt = &sim->history.attempts[read->attempt];
-    const shop_key_t *key = &sim->shop[attempt->key];
+    const shop_key_t *key = shop_history_key (sim, attempt->key);
     const shop_server_t *self = &key->server;
     uint64_t wall_ms = clocks_used_ms (sim, &sim->nodes[attempt->node], ROLE_COORDINATOR);
     read->basis.weak = !read->sure;
@@ -237,7 +237,7 @@ void one_server_read (sim_t *sim, shop_read_t *read)
 void one_server_miss (sim_t *sim, uint32_t index)
 {
     const call_t *attempt = &sim->history.attempts[index];
-    const shop_key_t *key = &sim->shop[attempt->key];
+    const shop_key_t *key = shop_history_key (sim, attempt->key);
     uint64_t wall_ms = clocks_reached_ms (sim);
     if ((attempt->strict || shop_history_knows_quorums (sim)) &&
         s_is_decided (sim, key, attempt->sent_us, wall_ms) &&

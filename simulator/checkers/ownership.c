@@ -15,7 +15,7 @@
 #include "read_quorum.h"
 #include "simulator/transfer_faults.h"
 #include "slot_table.h"
-#include "voting.h"
+#include "hooks.h"
 
 void ownership_start (sim_t *sim)
 {
@@ -300,7 +300,7 @@ static void s_confirmed (sim_t *sim, node_t *self, const persist_rows_reply_t *r
         slot_rows_told (sim, self, view->identity.cluster, &reply->empty_moves);
         slot_rows_kept (sim, view->identity.cluster, &reply->empty_moves);
         if (persist->slots.count > 0)
-            voting_check (sim);
+            HOOKS_CALL (sim, rows_stored);
         s_obey (sim, self, &reply->empty_moves);
     }
     message_destroy (&view->persisting);

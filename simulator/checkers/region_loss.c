@@ -2,13 +2,14 @@
 #include "region_loss.h"
 
 #include "linearizable.h"
-#include "simulator/counter_clients.h"
+#include "counts.h"
 #include "simulator/disk_faults.h"
+#include "lags.h"
 
 static bool s_outlives (const sim_t *sim, uint8_t region, locality_t scope, uint64_t acked_us)
 {
     return acked_us > 0 &&
-           (scope.each || scope.region != region || acked_us < sim->regions.crossed_us[region]);
+           (scope.each || scope.region != region || acked_us < lags_crossed_us (sim, region));
 }
 
 void region_loss_strike (sim_t *sim, uint8_t region)
@@ -19,8 +20,8 @@ void region_loss_strike (sim_t *sim, uint8_t region)
         past_write_t *change = &sim->history.changes[i];
         change->forfeit |= !s_outlives (sim, region, change->scope, change->acked_us);
     }
-    for (uint32_t i = 0; sim->plan.counts && i < sim->counter_clients->adds_count; i++) {
-        added_once_t *add = &sim->counter_clients->adds[i];
+    for (uint32_t i = 0; i < counts_adds (sim); i++) {
+        added_once_t *add = &counts_history (sim)->adds[i];
         add->forfeit |= !s_outlives (sim, region, add->scope, add->acked_us);
     }
     unsigned nodes = 0;

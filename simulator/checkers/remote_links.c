@@ -1,7 +1,6 @@
 /*  remote_links.c - see remote_links.h. */
 #include "remote_links.h"
 
-#include "backlogs.h"
 #include "exemptions.h"
 #include "membership.h"
 #include "simulator/names.h"
@@ -27,7 +26,6 @@ void remote_links_sent (sim_t *sim, const node_t *self, const node_t *to, const 
         s_check_purge (sim, self, to, &message->purge);
     if (self->site == to->site || sim->regions.begun_us == 0)
         return;
-    backlogs_sent (sim, message);
     /* Repairs and hints have no versions. */
     sim->regions.crossings += message->type == MESSAGE_replicate &&
                               message->replicate.versions.count > 0 &&

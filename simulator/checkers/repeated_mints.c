@@ -16,7 +16,7 @@ void repeated_mints_sent (const sim_t *sim, node_t *self, const mint_t *mint)
     sent_mint_t *sent = s_find (self, mint->request);
     if (sent)
         sent->last_us = sim->now_us;
-    else if (sim->plan.cold_share > 0 || sim->plan.bridged)
+    else if (sim->plan.cold_share > 0 || sim->plan.partial_cuts)
         self->mints[self->mints_sent++ % SENT_MINTS_COUNT] =
             (sent_mint_t){.request = mint->request,
                           .key = names_key_number (sim, mint->key),

@@ -11,6 +11,28 @@
 #include "one_server.h"
 #include "shop_replies.h"
 #include "simulator/clocks.h"
+#include "hooks.h"
+
+/*  A home's record before a mint. */
+typedef struct {
+    uint64_t hash;
+    size_t unseen;                /* versions that only the home's own context can remove */
+    bool complete;                /* no owner has more */
+    size_t expired[NAMES_FIELDS]; /* versions by field, if the key has expired here and overall */
+} shop_home_t;
+
+typedef struct {
+    bool resets;        /* The clients only race for counts that do not end. */
+    const mint_t *mint; /* the mint that the present step carries out, or NULL */
+    shop_home_t home;   /* the home's record before that mint */
+} shop_mints_t;
+
+static const hooks_t s_hooks;
+
+static shop_mints_t *s_self (const sim_t *sim)
+{
+    return hooks_state (sim, &s_hooks);
+}
 
 static bool s_has_expired (bytes_t state, uint64_t time_ms)
 {
@@ -78,7 +100,7 @@ static bool s_may_lack_read_quorum (const sim_t *sim, const mint_t *mint)
     return true;
 }
 
-shop_home_t shop_mints_before (const sim_t *sim, const node_t *node, const mint_t *mint)
+static shop_home_t s_look_at_home (const sim_t *sim, const node_t *node, const mint_t *mint)
 {
     bytes_t state = inventory_state (sim, node, mint);
     shop_home_t home = {.hash = hash_bytes (state), .complete = !mint->hint};
@@ -137,7 +159,7 @@ static void s_note_end (sim_t *sim, const shop_write_t *write, shop_end_t *end, 
         return;
     if (end->ttl_ms == SHOP_NEVER)
         at_ms = SHOP_NEVER;
-    else if (!excuses_wrong_clock (sim, write->sent_us) &&
+    else if (!shop_history_was_wrong (sim, write->sent_us) &&
              (at_ms < sim->wall_ms + write->sent_us / 1000 + end->ttl_ms ||
               at_ms > clocks_reached_ms (sim) + end->ttl_ms))
         sim_fail (sim, "key-end", "write %u of key-%u has an end that does not fit its ttl",
@@ -184,8 +206,8 @@ static uint32_t s_outdated (const sim_t *sim, uint32_t number, const mint_t *min
     object_t object;
     uint32_t writes = 0;
     object_decode (all, &object);
-    for (uint32_t i = 0; i < sim->shop[number].count; i++)
-        writes |= (uint32_t) (sim->shop[number].writes[i].acked_us > 0) << i;
+    for (uint32_t i = 0; i < shop_history_key (sim, number)->count; i++)
+        writes |= (uint32_t) (shop_history_key (sim, number)->writes[i].acked_us > 0) << i;
     for (size_t i = 0; i < object.siblings.count; i++)
         if ((object.siblings.items[i].flags & SIBLING_EXPIRY) &&
             !bytes_equal (object.siblings.items[i].put_id, mint->put_id))
@@ -201,7 +223,7 @@ static bool s_times_disagree (const sim_t *sim, const node_t *node, const mint_t
                               const shop_write_t *write, uint64_t wall_ms)
 {
     object_t object;
-    if (!shop_history_is_skewed (sim, &sim->shop[write->id[0]]) ||
+    if (!shop_history_is_skewed (sim, shop_history_key (sim, write->id[0])) ||
         object_decode (inventory_state (sim, node, mint), &object) != 0)
         return false;
     bool ahead = key_expiry_any (&object) && object_hlc (&object) >> 16 > wall_ms;
@@ -251,7 +273,9 @@ static void s_check_endless (sim_t *sim, uint32_t number)
     for (size_t i = 0; i < object.siblings.count && !persists; i++) {
         const sibling_t *value = &object.siblings.items[i];
         if (value->flags == 0 && value->field.size > 0 && value->note != SHOP_NEVER &&
-            sim->shop[number].writes[value->value.data[1] % SHOP_WRITES_MAX].keeps_expiry &&
+            shop_history_key (sim, number)
+                ->writes[value->value.data[1] % SHOP_WRITES_MAX]
+                .keeps_expiry &&
             key_expiry_of (&expiries, value) == SHOP_NEVER)
             sim_fail (sim, "endless",
                       "write %u of key-%u has no end, although its writer had seen one",
@@ -279,11 +303,11 @@ static void s_check_others (sim_t *sim, const shop_write_t *write, const shop_ho
     }
 }
 
-void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_home_t before)
+static void s_minted (sim_t *sim, const node_t *node, const mint_t *mint, shop_home_t before)
 {
     if (hash_bytes (inventory_state (sim, node, mint)) == before.hash)
         return;
-    shop_key_t *key = &sim->shop[names_key_number (sim, mint->key)];
+    shop_key_t *key = shop_history_key (sim, names_key_number (sim, mint->key));
     changes_t changes = {0};
     if (mint->several)
         codec_decode (&changes_schema, mint->value, &changes, NULL);
@@ -326,6 +350,35 @@ void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_
     if (write->keeps_expiry || write->deletes == SHOP_ALL)
         s_check_endless (sim, write->id[0]);
     /* A restored folder may have what a purge has forgotten, until its node notices. */
-    if (sim->plan.resets && !sim->plan.purges)
+    if (s_self (sim)->resets && !sim->plan.purges)
         s_check_counts (sim, write->id[0]);
+}
+
+/*  Returns the event's mint if that is of one of the shop's keys, or else NULL. */
+static const mint_t *s_mint_of (const event_t *event)
+{
+    const message_t *message = event->message;
+    bool mints = message && message->type == MESSAGE_mint && !names_is_aside (message->mint.key);
+    return mints ? &message->mint : NULL;
+}
+
+static void s_before_step (sim_t *sim, const node_t *node, role_id_t, const event_t *event)
+{
+    s_self (sim)->mint = s_mint_of (event);
+    if (s_self (sim)->mint != NULL)
+        s_self (sim)->home = s_look_at_home (sim, node, s_self (sim)->mint);
+}
+
+static void s_after_step (sim_t *sim, const node_t *node, role_id_t, const event_t *)
+{
+    if (s_self (sim)->mint != NULL)
+        s_minted (sim, node, s_self (sim)->mint, s_self (sim)->home);
+}
+
+static const hooks_t s_hooks = {.before_step = s_before_step, .after_step = s_after_step};
+
+void shop_mints_begin (sim_t *sim, bool resets)
+{
+    shop_mints_t *self = hooks_add (sim, &s_hooks, sizeof *self);
+    self->resets = resets;
 }

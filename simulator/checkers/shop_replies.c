@@ -29,7 +29,7 @@ static void s_take_times (sim_t *sim, shop_read_t *read, unsigned field, const s
 {
     read->ends_ms[field][write->id[1]] = HAS (value_times, times, ends) ? times->ends : SHOP_NEVER;
     bool early = times->written < sim->wall_ms + write->sent_us / 1000;
-    if ((early && !excuses_wrong_clock (sim, write->sent_us)) ||
+    if ((early && !shop_history_was_wrong (sim, write->sent_us)) ||
         times->written > clocks_reached_ms (sim) + 1)
         sim_fail (sim, "times", "attempt %u has a wrong time for write %u of key-%u",
                   read->attempt + 1, write->id[1], write->id[0]);
@@ -38,7 +38,7 @@ static void s_take_times (sim_t *sim, shop_read_t *read, unsigned field, const s
 static void s_take_field (sim_t *sim, shop_read_t *read, unsigned field, const field_values_t *got)
 {
     const call_t *attempt = &sim->history.attempts[read->attempt];
-    const shop_key_t *key = &sim->shop[attempt->key];
+    const shop_key_t *key = shop_history_key (sim, attempt->key);
     uint64_t rest = (uint64_t) got->count;
     size_t known = 0;
     for (unsigned i = 0; i < key->count; i++) {
@@ -171,8 +171,8 @@ static expiry_verdict_t s_weigh_expiries (const sim_t *sim, const shop_key_t *ke
 {
     const shop_write_t *write = &key->writes[number];
     bool clocks_differ = shop_history_is_skewed (sim, key);
-    uint64_t written_ms =
-        sim->wall_ms + write->sent_us / 1000 - (clocks_differ ? sim->history.behind_ms : 0);
+    uint64_t written_ms = sim->wall_ms + write->sent_us / 1000 -
+                          (clocks_differ ? shop_history_of (sim)->behind_ms : 0);
     expiry_verdict_t best = EXPIRY_UNRELATED;
     bool inherited = false;
     for (unsigned i = 0; i < key->count; i++) {
@@ -203,7 +203,7 @@ static expiry_verdict_t s_weigh_expiries (const sim_t *sim, const shop_key_t *ke
 static bool s_may_miss_fold (const sim_t *sim, const shop_write_t *write)
 {
     uint64_t done_us = write->acked_us > 0 ? write->acked_us : sim->now_us;
-    uint64_t planned_us = sim->shop[write->id[0]].planned_us;
+    uint64_t planned_us = shop_history_key (sim, write->id[0])->planned_us;
     return planned_us > 0 && planned_us < done_us &&
            done_us > write->basis.read_us + LIMIT_PURGE_WAIT_MS * 1000ull;
 }
@@ -230,7 +230,7 @@ static void s_require_item (sim_t *sim, const shop_read_t *read, unsigned number
                             const char *checker)
 {
     const call_t *attempt = &sim->history.attempts[read->attempt];
-    const shop_key_t *key = &sim->shop[attempt->key];
+    const shop_key_t *key = shop_history_key (sim, attempt->key);
     const shop_write_t *write = &key->writes[number];
     if (!((write->puts | write->adds) >> field & 1) ||
         (read->basis.covered.of[field] >> number & 1) || s_may_be_removed (sim, key, number, field))
@@ -282,7 +282,7 @@ static void s_require (sim_t *sim, const shop_read_t *read, unsigned number, uns
                        const char *checker)
 {
     const call_t *attempt = &sim->history.attempts[read->attempt];
-    const shop_key_t *key = &sim->shop[attempt->key];
+    const shop_key_t *key = shop_history_key (sim, attempt->key);
     const shop_write_t *write = &key->writes[number];
     s_require_item (sim, read, number, field, checker);
     uint32_t back = write->basis.shown.of[field] & read->basis.shown.of[field];
@@ -331,7 +331,7 @@ static bool s_is_by_owners (const sim_t *sim, const call_t *attempt, const attem
 static void s_judge (sim_t *sim, const shop_read_t *read, bool sure)
 {
     const call_t *attempt = &sim->history.attempts[read->attempt];
-    const shop_key_t *key = &sim->shop[attempt->key];
+    const shop_key_t *key = shop_history_key (sim, attempt->key);
     bool at_rest = attempt->client == sim->plan.clients_count;
     uint32_t seen = 0;
     for (unsigned field = 0; field < NAMES_FIELDS; field++)
@@ -355,7 +355,7 @@ static void s_judge (sim_t *sim, const shop_read_t *read, bool sure)
 
 void shop_replies_count (sim_t *sim, uint32_t number, unsigned field, int64_t count)
 {
-    const shop_key_t *key = &sim->shop[number];
+    const shop_key_t *key = shop_history_key (sim, number);
     uint32_t removed = 0;
     for (unsigned i = 0; i < key->count; i++)
         if (key->writes[i].acked_us > 0 && !key->writes[i].forfeit &&
@@ -401,7 +401,7 @@ static void s_cover_expired (const sim_t *sim, const shop_key_t *key, shop_read_
 void shop_replies_read (sim_t *sim, uint32_t index, status_t status, const get_reply_t *got)
 {
     const call_t *attempt = &sim->history.attempts[index];
-    shop_key_t *key = &sim->shop[attempt->key];
+    shop_key_t *key = shop_history_key (sim, attempt->key);
     bool all = attempt->fields || (attempt->op == OP_TTL && attempt->field == 0);
     bool by_owners = s_is_by_owners (sim, attempt, &got->explain, attempt->r, sim->plan.settings.r);
     bool sure = !exemptions_apply (sim, EXEMPT_WEAK_QUORUM, !by_owners) &&
@@ -484,8 +484,8 @@ static void s_compare_counts (sim_t *sim, const shop_write_t *write, bytes_t fra
 void shop_replies_write (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
 {
     const call_t *attempt = &sim->history.attempts[index];
-    shop_key_t *key = &sim->shop[attempt->key];
-    shop_write_t *write = &key->writes[attempt->shop_write - 1];
+    shop_key_t *key = shop_history_key (sim, attempt->key);
+    shop_write_t *write = &key->writes[attempt->own_write - 1];
     bool renews = write->op == OP_EXPIRE || write->op == OP_PERSIST;
     write_reply_t written = {0};
     trace_say (&sim->trace, sim->now_us, "write %u of key-%u is answered %s", write->id[1],

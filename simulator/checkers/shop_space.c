@@ -8,6 +8,7 @@
 #include "inventory.h"
 #include "membership.h"
 #include "simulator/shop_history.h"
+#include "hooks.h"
 
 #define WATCH_US 3000000u
 #define WAIT_US 900000000u /* for two folds and their contexts, one purge after another */
@@ -59,8 +60,8 @@ static void s_watch (sim_t *sim, uint32_t key)
     for (const object_t *state = states; state < states + count; state++)
         for (size_t i = 0; i < state->siblings.count; i++)
             for (size_t k = 0; counter_fold_part (&state->siblings.items[i], k, &part); k++) {
-                if (sim->shop[key].planned_us == 0)
-                    sim->shop[key].planned_us = sim->now_us;
+                if (shop_history_key (sim, key)->planned_us == 0)
+                    shop_history_key (sim, key)->planned_us = sim->now_us;
                 if (!s_is_past (sim, partition, part.actor) ||
                     s_has_grown (states, count, state->siblings.items[i].field, part))
                     sim_fail (sim, "final", "a fold of key-%u names a share that is not final",
@@ -70,13 +71,13 @@ static void s_watch (sim_t *sim, uint32_t key)
         object_clear (&states[i]);
 }
 
-void shop_space_watch (sim_t *sim)
+/*  Checks the plans after a step of a replica, every few seconds. */
+static void s_after_step (sim_t *sim, const node_t *, role_id_t role, const event_t *)
 {
-    for (uint32_t key = 0; sim->plan.folds && sim->shop != NULL && key < sim->plan.keys_count;
-         key++) {
-        if (sim->now_us < sim->shop[key].watched_us + WATCH_US)
+    for (uint32_t key = 0; role == ROLE_REPLICA && key < sim->plan.keys_count; key++) {
+        if (sim->now_us < shop_history_key (sim, key)->watched_us + WATCH_US)
             return;
-        sim->shop[key].watched_us = sim->now_us;
+        shop_history_key (sim, key)->watched_us = sim->now_us;
         s_watch (sim, key);
     }
 }
@@ -158,10 +159,11 @@ static bool s_look (void *argument, bytes_t key, bytes_t value)
     return search->what == NULL;
 }
 
-void shop_space_check (sim_t *sim)
+/*  Waits until all stores have given the space back. All clocks are right by now. */
+static void s_at_rest (sim_t *sim)
 {
     uint64_t began_us = sim->now_us;
-    while (sim->plan.shop && sim->plan.purges && !sim->plan.short_lived && !sim->failed) {
+    while (sim->plan.purges && !sim->plan.purges_expired_only && !sim->failed) {
         search_t search = {.sim = sim, .ended_ms = sim->wall_ms + began_us / 1000};
         for (size_t i = 0; i < sim->plan.nodes_count && search.what == NULL; i++) {
             const node_t *node = &sim->nodes[i];
@@ -180,4 +182,12 @@ void shop_space_check (sim_t *sim)
         }
         sim_pass (sim, sim->now_us + 5000000, false);
     }
+}
+
+void shop_space_begin (sim_t *sim, bool folds)
+{
+    static const hooks_t space = {.at_rest = s_at_rest}, plans = {.after_step = s_after_step};
+    hooks_add (sim, &space, 0);
+    if (folds)
+        hooks_add (sim, &plans, 0);
 }

@@ -10,10 +10,7 @@
 
 #include "simulator/sim_state.h"
 
-/*  After a step of a replica: checks the plans, every few seconds. */
-void shop_space_watch (sim_t *sim);
-
-/*  At rest, with all clocks right: waits until that holds in all stores. */
-void shop_space_check (sim_t *sim);
+/*  Adds these checkers to the run. Only with `folds` does `final` look at the plans. */
+void shop_space_begin (sim_t *sim, bool folds);
 
 #endif

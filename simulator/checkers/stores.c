@@ -17,6 +17,7 @@
 #include "one_machine.h"
 #include "slot_table.h"
 #include "ttl.h"
+#include "simulator/workload.h"
 
 /*  A key can need three passes of 45 s, if its context shrinks and a neighbour goes before it. */
 #define PURGED_US 240000000u
@@ -90,8 +91,8 @@ static bool s_visit (void *argument, bytes_t key, bytes_t value)
                   "node%zu holds a record whose hash is another state's", copies->node + 1);
     bytes_t name =
         bytes_view (key.data + RECORD_KEY_PREFIX_BYTES, key.size - RECORD_KEY_PREFIX_BYTES);
-    /* The writes of the shop and of side_requests.h are not in sim->history. */
-    if (!damaged && !copies->sim->plan.shop && !names_is_aside (name))
+    /* Some workloads keep their writes out of sim->history. */
+    if (!damaged && workload_keeps_history (copies->sim) && !names_is_aside (name))
         s_check_twins (copies->sim, copies->node, record.object);
     copies->items = memory_grow (copies->items, copies->count, sizeof *copies->items);
     copies->items[copies->count++] =
@@ -247,14 +248,15 @@ static bool s_find_tombstone (void *argument, bytes_t key, bytes_t value)
 void stores_await_purged (sim_t *sim)
 {
     /* If a clock was ahead, a tombstone's grace period begins again when that is noticed. */
-    uint64_t grace_s = sim->plan.short_lived ? 0 : sim->plan.settings.grace_s;
+    uint64_t grace_s = sim->plan.purges_expired_only ? 0 : sim->plan.settings.grace_s;
     uint64_t until_us = sim->now_us + 2 * grace_s * 1000000u + PURGED_US;
     uint64_t time_us = sim->wall_ms * 1000 + sim->now_us;
     if (!sim->plan.purges)
         return;
     for (;;) {
         size_t node = 0;
-        tombstones_left_t left = {.sim = sim, .time_us = time_us, .brief = sim->plan.short_lived};
+        tombstones_left_t left = {
+            .sim = sim, .time_us = time_us, .brief = sim->plan.purges_expired_only};
         for (; node < sim->plan.nodes_count && left.count == 0; node++)
             store_scan (sim->nodes[node].store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0,
                         s_find_tombstone, &left);
@@ -311,7 +313,7 @@ static unsigned s_stands_for (sim_t *sim, uint32_t partition, const node_t *node
     }
     bool unaware = exemptions_apply (sim, EXEMPT_REMOVED_NODE,
                                      node->standing == STANDING_REMOVED && node->up) ||
-                   split_brain_lasts (&sim->operator.split_brain);
+                   sim->sides == SIDES_DIVIDED;
     return unaware ? (1u << sim->plan.settings.n) - 1 : vacant;
 }
 

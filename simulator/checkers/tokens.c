@@ -5,19 +5,27 @@
 
 #include "actors/gossip/users/user_sync.h"
 #include "messages/certificate.h"
+#include "hooks.h"
+
+static const hooks_t s_hooks;
+
+token_history_t *tokens_of (const sim_t *sim)
+{
+    return hooks_state (sim, &s_hooks);
+}
 
 void tokens_start (sim_t *sim, const node_t *node)
 {
-    sim->tokens->nodes[node->index].started_us = sim->now_us;
-    sim->tokens->nodes[node->index].confirmed = false;
-    sim->tokens->nodes[node->index].started_new =
-        sim->tokens->nodes[node->index].stage != KEYS_NONE;
+    tokens_of (sim)->nodes[node->index].started_us = sim->now_us;
+    tokens_of (sim)->nodes[node->index].confirmed = false;
+    tokens_of (sim)->nodes[node->index].started_new =
+        tokens_of (sim)->nodes[node->index].stage != KEYS_NONE;
 }
 
 /*  Returns true if the node must know of the change by now. */
 static bool s_binds (const sim_t *sim, const token_change_t *change, size_t node, bool at_rest)
 {
-    uint64_t started_us = sim->tokens->nodes[node].started_us;
+    uint64_t started_us = tokens_of (sim)->nodes[node].started_us;
     bool all_others = (change->nodes | 1u << node) == (1u << sim->plan.nodes_count) - 1;
     if (change->nodes == 0)
         return false;
@@ -31,14 +39,14 @@ static bool s_owes (const sim_t *sim, const token_change_t *token, size_t node, 
 {
     bool confirmed = token->nodes >> node & 1;
     if (token->former)
-        return confirmed && sim->tokens->nodes[node].stage <= KEYS_OFFERED;
-    return (confirmed || at_rest || sim->tokens->nodes[node].started_new) &&
+        return confirmed && tokens_of (sim)->nodes[node].stage <= KEYS_OFFERED;
+    return (confirmed || at_rest || tokens_of (sim)->nodes[node].started_new) &&
            s_binds (sim, token, node, at_rest);
 }
 
 static void s_check (sim_t *sim, size_t node, bool at_rest)
 {
-    const token_history_t *self = sim->tokens;
+    const token_history_t *self = tokens_of (sim);
     for (size_t i = 0; i < self->count && (at_rest || self->nodes[node].confirmed); i++) {
         const token_change_t *token = &self->changes[i];
         bool served = self->nodes[node].served >> i & 1, doubtful = false;
@@ -63,7 +71,7 @@ static void s_check (sim_t *sim, size_t node, bool at_rest)
 
 static void s_acknowledged (sim_t *sim, const admin_reply_t *reply)
 {
-    token_change_t *change = &sim->tokens->changes[reply->request];
+    token_change_t *change = &tokens_of (sim)->changes[reply->request];
     user_reply_t said;
     codec_decode (&user_reply_schema, reply->users, &said, NULL);
     change->acked_us = sim->now_us;
@@ -92,11 +100,12 @@ static uint64_t s_listed (const token_history_t *self, const user_row_list_t *to
     return listed;
 }
 
-void tokens_sent (sim_t *sim, const node_t *node, const effect_t *effect)
+static void s_sent (sim_t *sim, node_t *node, const node_t *, const effect_t *effect)
 {
     const message_t *message = effect->message;
     if (message->type == MESSAGE_admin_reply && message->admin_reply.users.size > 0 &&
-        message->admin_reply.request < sim->tokens->count) /* The coordinator's ids are higher. */
+        message->admin_reply.request <
+            tokens_of (sim)->count) /* The coordinator's ids are higher. */
         s_acknowledged (sim, &message->admin_reply);
     if (message->type != MESSAGE_access || effect->to.role != ROLE_COORDINATOR)
         return;
@@ -105,9 +114,10 @@ void tokens_sent (sim_t *sim, const node_t *node, const effect_t *effect)
     for (size_t i = 0; i < message->access.tokens.count; i++)
         if (certificate_decode (message->access.tokens.items[i].key, key) == 0)
             served |= UINT64_C (1) << key[0];
-    sim->tokens->nodes[node->index].served = served;
-    sim->tokens->nodes[node->index].listed = s_listed (sim->tokens, &message->access.tokens);
-    sim->tokens->nodes[node->index].confirmed = message->access.confirmed;
+    tokens_of (sim)->nodes[node->index].served = served;
+    tokens_of (sim)->nodes[node->index].listed =
+        s_listed (tokens_of (sim), &message->access.tokens);
+    tokens_of (sim)->nodes[node->index].confirmed = message->access.confirmed;
     s_check (sim, node->index, false);
 }
 
@@ -115,4 +125,11 @@ void tokens_check_at_rest (sim_t *sim)
 {
     for (size_t node = 0; node < sim->plan.nodes_count; node++)
         s_check (sim, node, true);
+}
+
+static const hooks_t s_hooks = {.sent = s_sent};
+
+token_history_t *tokens_begin (sim_t *sim)
+{
+    return hooks_add (sim, &s_hooks, sizeof (token_history_t));
 }

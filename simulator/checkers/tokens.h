@@ -45,9 +45,12 @@ typedef struct token_history {
     } nodes[SIM_NODES];
 } token_history_t;
 
+/*  Adds this checker to the run, and returns its empty history. */
+token_history_t *tokens_begin (sim_t *sim);
+token_history_t *tokens_of (const sim_t *sim);
+
+/*  Call when a node starts. */
 void tokens_start (sim_t *sim, const node_t *node);
-/*  Call for each message that an actor of the node sends. */
-void tokens_sent (sim_t *sim, const node_t *node, const effect_t *effect);
 void tokens_check_at_rest (sim_t *sim);
 
 #endif

@@ -2,6 +2,7 @@
 #include "ttl.h"
 
 #include "simulator/clocks.h"
+#include "simulator/workload.h"
 
 static void s_note (past_write_t *change, uint64_t ends_ms)
 {
@@ -19,7 +20,7 @@ void ttl_sent (const sim_t *sim, const node_t *node, past_write_t *change)
 
 void ttl_minted (sim_t *sim, const mint_t *mint)
 {
-    if (sim->shop != NULL || mint->ends == 0 || clocks_wrong_count (sim) == 0)
+    if (!workload_keeps_history (sim) || mint->ends == 0 || clocks_wrong_count (sim) == 0)
         return;
     uint32_t put = history_put (&sim->history, mint->value);
     if (put != NO_CHANGE)

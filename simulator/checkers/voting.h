@@ -1,31 +1,24 @@
-/*  voting.h - checks the regions that vote on the keys of lock_clients.h (core/voters.h).
+/*  voting.h - the regions that vote on conditional writes (core/voters.h).
  *
- *      chosen-kept  The owners that lack a key's last reported revision are no quorum. This finds a
- *                   wrong change of voters at once, also if no client reads in the wrong region.
- *      all-regions  While no fault has struck, a majority in each region has that revision.
- *      outlives     If only links between regions fail, a decided get is not `unavailable` at a
- *                   node that reaches two of three regions, or the deciding one of two.
- *      voters       At rest, each partition has a settled record with the chosen voters.
+ *  Checker `voters`: at rest, each partition has a settled record with the chosen voters.
  */
 #ifndef CARTWHEEL_SIM_VOTING_H
 #define CARTWHEEL_SIM_VOTING_H
 
+#include "core/voters.h"
 #include "simulator/sim_state.h"
 
-/*  Call after each reply with a revision, and when a node has stored rows of slots. */
-void voting_check (sim_t *sim);
+/*  A partition as the simulator sees it. */
+typedef struct {
+    slot_t rows[LIMIT_N];
+    member_t members[SIM_NODES];
+    partition_view_t view; /* It points into `rows` and `members`. */
+} true_partition_t;
 
-/*  Call when the node answers a decided get from `sent_us` with `unavailable`. */
-void voting_unavailable (sim_t *sim, const node_t *node, unsigned key, uint64_t sent_us);
+/*  Fills `truth` with the newest rows of the partition, and with the members as they really are. */
+void voting_look (const sim_t *sim, uint32_t partition, true_partition_t *truth);
 
 /*  Returns true if no partition has a change of voters due or under way. */
 bool voting_is_settled (const sim_t *sim);
-
-/*  Returns true if the loss of these nodes (bits) may take decided writes with it. That is so if
- *  they have all copies in a region that may have decided alone. */
-bool voting_may_lose (sim_t *sim, unsigned nodes);
-/*  Returns the removed nodes, as bits, that were lost after `since_us`, and still have a vacant
- *  slot. The cluster lacks their earlier votes, although all other slots are ready. */
-unsigned voting_vacated (const sim_t *sim, uint64_t since_us);
 
 #endif

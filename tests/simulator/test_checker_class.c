@@ -1,7 +1,7 @@
 /*  test_checker_class.c - a missed measure ends no run, and a bound on the load cuts no check. */
 #include <criterion/criterion.h>
 
-#include "simulator/run.h"
+#include "simulator/story_run.h"
 #include "tests/sim/stories/stories.h"
 
 #define OPS_COUNT 100u
@@ -39,7 +39,7 @@ Test (checker_class, the_other_checkers_judge_a_run_that_has_missed_a_measure)
     cr_assert (goodput->taken && goodput->grade == GRADE_MET);
     sim_measure (sim, "goodput", GRADE_MISSED, "first");
     sim_measure (sim, "goodput", GRADE_MISSED, "second");
-    sim_run (sim);
+    story_run (sim, 0);
     cr_assert (!sim->failed && sim->score.checked > 0);
     sim_fail (sim, "lost-write", "gone");
     cr_assert (sim->failed && goodput->grade == GRADE_MISSED);
@@ -79,9 +79,8 @@ Test (checker_class, an_earlier_miss_hides_no_result_below_the_floor)
 Test (checker_class, a_bound_on_the_load_leaves_the_final_checks)
 {
     sim_t *whole = s_new (), *bounded = s_new ();
-    bounded->max_load = 1;
-    sim_run (whole);
-    sim_run (bounded);
+    story_run (whole, 0);
+    story_run (bounded, 1);
     cr_assert (!whole->failed && !bounded->failed);
     cr_assert (bounded->score.operations < whole->score.operations);
     cr_assert (bounded->score.checked > 0, "keys are compared at rest");

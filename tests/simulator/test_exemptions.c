@@ -2,7 +2,7 @@
 #include <criterion/criterion.h>
 
 #include "simulator/checkers/exemptions.h"
-#include "simulator/run.h"
+#include "simulator/story_run.h"
 #include "tests/sim/stories/stories.h"
 
 static sim_t *s_new (void)
@@ -38,7 +38,7 @@ Test (exemptions, a_report_sums_the_runs_and_their_cases)
 Test (exemptions, the_checkers_of_a_run_count_their_cases)
 {
     sim_t *sim = s_new ();
-    sim_run (sim);
+    story_run (sim, 0);
     const exemption_count_t *replaced = &sim->exemptions->of[EXEMPT_SUCCESSOR];
     cr_assert (!sim->failed, "%s", sim->what);
     cr_assert (replaced->applied > 0, "some puts are replaced");

@@ -1,8 +1,12 @@
 /*  test_stories.c - new seeds reach each story, and the features of `mix` meet. */
 #include <criterion/criterion.h>
+#include <string.h>
 
 #include "tests/sim/stories/shard_draw.h"
 #include "tests/sim/stories/stories.h"
+#include "simulator/counter_clients.h"
+#include "simulator/shop_clients.h"
+#include "simulator/scenario_changes.h"
 
 #define SEEDS 400u
 
@@ -47,6 +51,16 @@ Test (stories, a_story_is_found_by_its_name)
     cr_assert (stories_find ("region") == NULL);
 }
 
+static bool s_overloads (const scenario_t *plan)
+{
+    static const char *const names[] = {"burst", "redis-burst", "scarcity", "neighbours"};
+    for (size_t i = 0; i < plan->workloads_count; i++)
+        for (size_t k = 0; k < sizeof names / sizeof *names; k++)
+            if (strcmp (plan->workloads[i].table->name, names[k]) == 0)
+                return true;
+    return false;
+}
+
 Test (stories, each_story_of_overload_gets_more_seeds)
 {
     for (size_t i = 0; stories_at (i); i++) {
@@ -55,8 +69,7 @@ Test (stories, each_story_of_overload_gets_more_seeds)
         size_t k = 0;
         while (stories_of_overload (k) && stories_of_overload (k) != stories_at (i))
             k++;
-        cr_assert (stories_of_overload (k) || !(plan.burst || plan.redis_burst || plan.scarcity),
-                   "%s", stories_at (i)->name);
+        cr_assert (stories_of_overload (k) || !s_overloads (&plan), "%s", stories_at (i)->name);
     }
 }
 
@@ -98,14 +111,15 @@ Test (stories, each_three_features_meet_in_mix)
     scenario_t plan;
     for (uint64_t seed = 1; seed <= SEEDS; seed++) {
         stories_draw (stories_find ("mix"), seed, 0, &plan);
-        const bool has[FEATURES] = {
-            plan.regions_count > 0,
-            plan.regions_count > 0 ? plan.plot == PLOT_RESIZE : plan.first_n > 0,
-            plan.on[FAULT_DAMAGE],
-            plan.on[FAULT_RESTORE],
-            plan.on[FAULT_CLOCK],
-            plan.expires || plan.shop,
-            plan.counts || plan.shop};
+        const bool has[FEATURES] = {plan.regions_count > 0,
+                                    plan.regions_count > 0 ? plan.plot == PLOT_RESIZE
+                                                           : plan.first_n > 0,
+                                    plan.on[FAULT_DAMAGE],
+                                    plan.on[FAULT_RESTORE],
+                                    plan.on[FAULT_CLOCK],
+                                    plan.expires || scenario_has (&plan, &shop_clients_workload),
+                                    scenario_has (&plan, &counter_clients_workload) ||
+                                        scenario_has (&plan, &shop_clients_workload)};
         unsigned all = 0;
         for (unsigned i = 0; i < FEATURES; i++)
             all |= (unsigned) has[i] << i;

@@ -349,7 +349,7 @@ bool any_order_direct (scenario_t *plan)
         plan->min_n = plan->settings.r = plan->settings.w = 1;
     }
     plan->nodes_count = TRIAL_NODES;
-    plan->sharded = plan->any_order = true;
+    plan->sharded = plan->lone_at_times = true;
     plan->settings.partitions = PLAN_PARTITIONS;
     plan->settings.grace_s = 86400;
     plan->keys_count = 20;

@@ -8,6 +8,7 @@
 #include "simulator/sim_node.h"
 #include "simulator/checkers/inventory.h"
 #include "simulator/checkers/membership.h"
+#include "simulator/scenario_changes.h"
 
 #define DOWN_S 10u      /* Gossip has found a node down, or up again, after this time. */
 #define LARGE_BYTES 24u /* Each state with a value is large then. */

@@ -37,7 +37,7 @@ typedef struct {
     uint64_t count, waited_us;
 } replies_t;
 
-typedef struct busy_key {
+typedef struct {
     rng_t rng;
     const char *checker; /* It fails if a request is refused. */
     bool rises;          /* The key's number never falls. */
@@ -50,11 +50,16 @@ typedef struct busy_key {
     uint64_t apart_us;     /* ... at this mean interval. */
 } busy_key_t;
 
+static busy_key_t *s_self (const sim_t *sim)
+{
+    return scene_state (sim);
+}
+
 /* ---- the clients ---- */
 
 static visitor_t *s_open (sim_t *sim, purpose_t purpose)
 {
-    busy_key_t *self = sim->busy_key;
+    busy_key_t *self = s_self (sim);
     visitor_t *client = self->clients;
     while (client->began_us > 0 && client < self->clients + CLIENTS_COUNT - 1)
         client++;
@@ -67,13 +72,13 @@ static visitor_t *s_open (sim_t *sim, purpose_t purpose)
 
 static void s_send (sim_t *sim, purpose_t purpose, uint64_t gateway, const char *command)
 {
-    uint32_t number = (uint32_t) (s_open (sim, purpose) - sim->busy_key->clients);
+    uint32_t number = (uint32_t) (s_open (sim, purpose) - s_self (sim)->clients);
     gateways_send (sim, (uint32_t) gateway, number, "%s", command);
 }
 
 static void s_release (sim_t *sim, visitor_t *client)
 {
-    busy_key_t *self = sim->busy_key;
+    busy_key_t *self = s_self (sim);
     self->open[client->purpose]--;
     self->replies[client->purpose].count++;
     self->replies[client->purpose].waited_us += sim->now_us - client->began_us;
@@ -82,7 +87,7 @@ static void s_release (sim_t *sim, visitor_t *client)
 
 static void s_close (sim_t *sim, visitor_t *client, int64_t number)
 {
-    busy_key_t *self = sim->busy_key;
+    busy_key_t *self = s_self (sim);
     if (self->rises && number < client->min + (client->purpose == WRITER))
         sim_fail (sim, "one-redis", "a client gets %" PRId64 " after another has got %" PRId64,
                   number, client->min);
@@ -100,22 +105,22 @@ static void s_listen (sim_t *sim, const gateway_news_t *news)
     trace_bytes (&sim->trace, sim->now_us, reply, "client %u gets %.*s", news->client,
                  (int) reply.size - 2, (const char *) reply.data);
     if (reply.data[0] == '-' && !bytes_begin (reply, bytes_text ("-ERR no such key")))
-        sim_fail (sim, sim->busy_key->checker, "with all nodes up, client %u gets %.*s",
+        sim_fail (sim, s_self (sim)->checker, "with all nodes up, client %u gets %.*s",
                   news->client, (int) reply.size - 2, (const char *) reply.data);
     const uint8_t *line_end = memchr (reply.data, '\n', reply.size);
     size_t at = reply.data[0] == '$' ? (size_t) (line_end - reply.data) + 1 : 1;
-    s_close (sim, &sim->busy_key->clients[news->client],
+    s_close (sim, &s_self (sim)->clients[news->client],
              one_redis_number (bytes_view (reply.data + at, reply.size - at)));
 }
 
 static bool s_comes (sim_t *sim, uint64_t apart_us)
 {
-    return apart_us > 0 && rng_below (&sim->busy_key->rng, apart_us) < MS_US;
+    return apart_us > 0 && rng_below (&s_self (sim)->rng, apart_us) < MS_US;
 }
 
 static const node_t *s_draw_node (sim_t *sim)
 {
-    return &sim->nodes[rng_below (&sim->busy_key->rng, sim->plan.nodes_count)];
+    return &sim->nodes[rng_below (&s_self (sim)->rng, sim->plan.nodes_count)];
 }
 
 /*  A decided get waits for the writers before it. On slow disks, that can outlast its time-out. */
@@ -131,7 +136,7 @@ static void s_take_get (sim_t *sim, visitor_t *client)
     }
     uint64_t waited_ms = (sim->now_us - client->began_us) / MS_US;
     if (waited_ms < sim->plan.settings.timeout_ms)
-        sim_fail (sim, sim->busy_key->checker, "a decided get is %s after %" PRIu64 " ms",
+        sim_fail (sim, s_self (sim)->checker, "a decided get is %s after %" PRIu64 " ms",
                   status_name (call->status), waited_ms);
     sim_measure (sim, "shares-the-key", GRADE_MISSED, "a decided get misses its time-out");
     s_release (sim, client);
@@ -140,7 +145,7 @@ static void s_take_get (sim_t *sim, visitor_t *client)
 /*  Lets a millisecond pass, in which a writer may come. */
 static void s_tick (sim_t *sim)
 {
-    busy_key_t *self = sim->busy_key;
+    busy_key_t *self = s_self (sim);
     if (self->writers > 0 && s_comes (sim, self->apart_us))
         s_send (sim, WRITER, rng_below (&self->rng, self->writers), self->write);
     sim_pass (sim, sim->now_us + MS_US, false);
@@ -154,15 +159,16 @@ static void s_tick (sim_t *sim)
 static void s_await (sim_t *sim, purpose_t purpose)
 {
     uint64_t until_us = sim->now_us + 60 * SECOND_US;
-    while (sim->busy_key->open[purpose] > 0 && !sim->failed && sim->now_us < until_us)
+    while (s_self (sim)->open[purpose] > 0 && !sim->failed && sim->now_us < until_us)
         s_tick (sim);
-    if (sim->busy_key->open[purpose] > 0)
-        sim_fail (sim, "answered", "%u commands get no reply", sim->busy_key->open[purpose]);
+    if (s_self (sim)->open[purpose] > 0)
+        sim_fail (sim, "answered", "%u commands get no reply", s_self (sim)->open[purpose]);
 }
 
 static void s_begin (sim_t *sim, const char *checker, uint32_t gateways, const char *options)
 {
-    busy_key_t *self = sim->busy_key = memory_new (1, sizeof *self);
+    busy_key_t *self = memory_new (1, sizeof *self);
+    scene_set_state (sim, self);
     rng_seed (&self->rng, sim->plan.seed ^ 0x62757379);
     self->checker = checker;
     gateways_start (sim, gateways, options, s_listen);
@@ -172,8 +178,8 @@ static void s_begin (sim_t *sim, const char *checker, uint32_t gateways, const c
 static void s_end (sim_t *sim)
 {
     gateways_stop (sim);
-    free (sim->busy_key);
-    sim->busy_key = NULL;
+    free (s_self (sim));
+    scene_set_state (sim, NULL);
 }
 
 static void s_plan (scenario_t *plan, void (*play) (sim_t *sim))
@@ -197,7 +203,7 @@ static uint64_t s_mean_ms (const replies_t *replies)
 /*  Returns the buyers' mean wait. The intervals are those of readers; 0: there are none. */
 static uint64_t s_sell (sim_t *sim, uint64_t redis_us, uint64_t native_us)
 {
-    busy_key_t *self = sim->busy_key;
+    busy_key_t *self = s_self (sim);
     request_t get = {0};
     GIVE (request, &get, decided, true);
     self->replies[WRITER] = self->replies[READER] = (replies_t){0};
@@ -222,7 +228,7 @@ static void s_play_readers (sim_t *sim)
     static const uint32_t flushes_us[] = {160000, 100000, 40000};
     s_begin (sim, "available", GATEWAYS_MAX_COUNT,
              sim->plan.seed % 2 == 0 ? "--exact * --no-discovery" : "--exact *");
-    busy_key_t *self = sim->busy_key;
+    busy_key_t *self = s_self (sim);
     self->rises = true;
     self->write = "INCR " NAMES_SCENE;
     self->apart_us = 50 * MS_US;
@@ -260,20 +266,20 @@ static void s_fill (sim_t *sim)
         words[2 + 2 * i] = bytes_text ("0");
         words[3 + 2 * i] = bytes_text (names[i]);
     }
-    uint32_t client = (uint32_t) (s_open (sim, JOB) - sim->busy_key->clients);
+    uint32_t client = (uint32_t) (s_open (sim, JOB) - s_self (sim)->clients);
     gateways_send_words (sim, 0, client, words, sizeof words / sizeof *words);
     s_await (sim, JOB);
-    sim->busy_key->highest = 0;
+    s_self (sim)->highest = 0;
 }
 
 /*  Two workers sell without a pause, and so many others read. Returns the sellers' mean wait. */
 static uint64_t s_rank (sim_t *sim, unsigned readers)
 {
-    busy_key_t *self = sim->busy_key;
+    busy_key_t *self = s_self (sim);
     uint64_t until_us = sim->now_us + SECOND_US;
     self->replies[WRITER] = self->replies[READER] = (replies_t){0};
     while (sim->now_us < until_us && !sim->failed) {
-        uint64_t gateway = rng_below (&self->rng, sim->gateways->count);
+        uint64_t gateway = rng_below (&self->rng, gateways_of (sim)->count);
         if (self->open[WRITER] < 2)
             s_send (sim, WRITER, gateway, "ZINCRBY " NAMES_SCENE " 1 7");
         if (self->open[READER] < readers)
@@ -288,7 +294,7 @@ static uint64_t s_rank (sim_t *sim, unsigned readers)
 static void s_play_ranking (sim_t *sim)
 {
     s_begin (sim, "available", sim->plan.seed % 2 == 0 ? 3 : 1, "");
-    busy_key_t *self = sim->busy_key;
+    busy_key_t *self = s_self (sim);
     s_fill (sim);
     self->rises = true;
     sim->plan.flush_us = 20000;
@@ -315,13 +321,13 @@ static int64_t s_run_job (sim_t *sim, const char *command)
 {
     s_send (sim, JOB, JOB_GATEWAY, command);
     s_await (sim, JOB);
-    return sim->busy_key->last;
+    return s_self (sim)->last;
 }
 
 /*  Starts these writers. The gateways have forgotten their rivals by then. */
 static void s_let_write (sim_t *sim, uint32_t writers, const char *command)
 {
-    busy_key_t *self = sim->busy_key;
+    busy_key_t *self = s_self (sim);
     self->writers = 0;
     s_await (sim, WRITER);
     scene_pass (sim, writers > 0 ? 11 : 0);
@@ -341,14 +347,14 @@ static void s_check_sum (sim_t *sim, int64_t taken, uint64_t count)
 static void s_drain_gateways (sim_t *sim, uint32_t writers)
 {
     int64_t taken = 0;
-    sim->busy_key->replies[WRITER].count = 0;
+    s_self (sim)->replies[WRITER].count = 0;
     s_let_write (sim, writers, "INCR " NAMES_SCENE);
     for (unsigned i = 0; i < RENAMES_COUNT; i++) {
         s_run_job (sim, "RENAME " NAMES_SCENE " " OTHER_KEY);
         taken += s_run_job (sim, "GETDEL " OTHER_KEY);
     }
     s_let_write (sim, 0, NULL);
-    s_check_sum (sim, taken, sim->busy_key->replies[WRITER].count);
+    s_check_sum (sim, taken, s_self (sim)->replies[WRITER].count);
 }
 
 /*  The increments come faster than the steps of the RENAME, and outlast it. */
@@ -360,11 +366,11 @@ static void s_drain_natives (sim_t *sim)
     GIVE (request, &add, amount, 1);
     s_run_job (sim, "SET " NAMES_SCENE " 0");
     s_send (sim, JOB, JOB_GATEWAY, "RENAME " NAMES_SCENE " " OTHER_KEY);
-    while (sim->busy_key->open[JOB] > 0 && count < NATIVE_COUNT) {
+    while (s_self (sim)->open[JOB] > 0 && count < NATIVE_COUNT) {
         calls[count++] = scene_send (sim, s_draw_node (sim), OP_ADD, add);
         sim_pass (sim, sim->now_us + sim->plan.flush_us / 2, false);
     }
-    if (sim->busy_key->open[JOB] > 0)
+    if (s_self (sim)->open[JOB] > 0)
         sim_fail (sim, "renames", "a RENAME lasts as long as the native increments");
     for (size_t i = 0; i < count; i++)
         scene_reach (sim, scene_wait (sim, calls[i])->status == STATUS_OK, "an add is stored");
@@ -385,7 +391,7 @@ static void s_play_rename (sim_t *sim)
 {
     static const uint32_t flushes_us[] = {20000, 100000, 4000};
     s_begin (sim, "renames", GATEWAYS_MAX_COUNT, sim->plan.seed % 2 == 0 ? "--no-discovery" : "");
-    busy_key_t *self = sim->busy_key;
+    busy_key_t *self = s_self (sim);
     sim->plan.flush_us = flushes_us[(sim->plan.seed - 1) % 3];
     self->apart_us = MAX (sim->plan.flush_us / 3, 4 * MS_US);
     for (uint32_t writers = 1; writers <= JOB_GATEWAY; writers++)

@@ -7,6 +7,7 @@
 #include "simulator/scene.h"
 #include "simulator/sim_node.h"
 #include "simulator/checkers/inventory.h"
+#include "simulator/scenario_changes.h"
 
 #define DOWN_S 10u      /* Gossip has found a node down, or up again, after this time. */
 #define TIDY_S 300u     /* A purge or a fold has ended by then. */

@@ -42,7 +42,7 @@ static uint64_t s_call (sim_t *sim, size_t kind, uint64_t flush_us, uint64_t lim
                              names_burst ((uint32_t) (sim->now_us / 1000), name, sizeof name),
                              bytes_view (memset (value, '1', bytes), bytes),
                              bytes_text (last ? last : "")};
-    bytes_t *reply = &sim->gateways->reply;
+    bytes_t *reply = &gateways_of (sim)->reply;
     uint64_t began_us = sim->now_us;
     bytes_clear (reply);
     gateways_send_words (sim, 0, 0, words, 2u + (bytes > 0) + (last != NULL));
@@ -134,7 +134,7 @@ static load_t s_load (sim_t *sim, unsigned seconds, uint64_t limit_us)
     }
     unsigned counts[NODES_COUNT];
     for (size_t i = 0; i < NODES_COUNT; i++) {
-        counts[i] = gateway_link_take_count (&sim->gateways->items[0], &sim->nodes[i]);
+        counts[i] = gateway_link_take_count (&gateways_of (sim)->items[0], &sim->nodes[i]);
         load.busiest = counts[i] > counts[load.busiest] ? i : load.busiest;
     }
     return load;
@@ -195,13 +195,13 @@ static void s_begin_put (sim_t *sim, char letter, size_t bytes)
     char value[LARGE_BYTES];
     const bytes_t words[] = {bytes_text ("HTTP"), bytes_text ("burst-page"),
                              bytes_view (memset (value, letter, bytes), bytes)};
-    bytes_clear (&sim->gateways->reply);
+    bytes_clear (&gateways_of (sim)->reply);
     gateways_send_words (sim, 0, 0, words, 3);
 }
 
 static void s_await_put (sim_t *sim)
 {
-    const bytes_t *reply = &sim->gateways->reply;
+    const bytes_t *reply = &gateways_of (sim)->reply;
     SCENE_AWAIT (sim, 4, bytes_begin (*reply, bytes_text ("+OK")), "the put is acknowledged");
 }
 

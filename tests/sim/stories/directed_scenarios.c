@@ -2,20 +2,9 @@
 #include "directed_scenarios.h"
 
 #include <string.h>
-
-/*  Each key has three replicas, and a write is on disk before it is acknowledged. */
-static void s_keep_three (scenario_t *self)
-{
-    if (self->settings.partitions > 16)
-        self->settings.partitions = 16;
-    self->settings.n = 3;
-    self->settings.r = self->settings.w = 2;
-    self->settings.durability = DURABILITY_BATCH;
-    self->settings.siblings_count = 100;
-    self->settings.in_flight_count = 4096;
-    self->settings.hints_bytes = 1u << 30;
-    self->settings.repair_s = 1;
-}
+#include "simulator/counter_clients.h"
+#include "simulator/shop_clients.h"
+#include "simulator/scenario_changes.h"
 
 bool directed_homecoming (scenario_t *self)
 {
@@ -24,7 +13,7 @@ bool directed_homecoming (scenario_t *self)
     if (self->nodes_count == 1 || self->settings.n == 1 || self->lasting || self->purges ||
         scenario_reconfigures (self))
         return false;
-    self->homecoming = true;
+    self->wipe_cuts_power = true;
     scenario_spare_nodes (self, FAULT_WIPE);
     self->on[FAULT_CLONE] = self->on[FAULT_DAMAGE] = self->on[FAULT_FULL_DISK] = false;
     self->on[FAULT_WIPE] = true;
@@ -38,70 +27,18 @@ bool directed_homecoming (scenario_t *self)
     return true;
 }
 
-bool directed_split_brain (scenario_t *self)
-{
-    rng_t rng;
-    rng_seed (&rng, self->seed ^ 0x66657564);
-    self->split_brain = true;
-    scenario_drop_faults (self);
-    self->nodes_count = self->first_count = (uint32_t) scenario_between (&rng, 4, 6);
-    self->zones_count = rng_below (&rng, 3) ? 1 : 7;
-    self->reconfigs[0] = (reconfig_t){.kind = RECONFIG_REMOVE, .alive = true, .after_us = 10000000};
-    self->reconfigs_count = 1;
-    self->keys_count = rng_below (&rng, 2) ? 5 : 20;
-    s_keep_three (self);
-    self->settings.policy = POLICY_SIBLINGS;
-    return true;
-}
-
 bool directed_bridged (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x627269646765);
-    self->bridged = true;
+    self->partial_cuts = true;
     scenario_drop_faults (self);
     self->nodes_count = self->first_count = (uint32_t) scenario_between (&rng, 4, 6);
     self->reconfigs_count = 0;
-    s_keep_three (self);
+    scenario_keep_three (self);
     self->settings.timeout_ms = 2000;
     self->cold_share = 0;
     scenario_set_fault (self, FAULT_CUT_OFF, 500000, 12000000);
-    return true;
-}
-
-bool directed_duplicate_name (scenario_t *self)
-{
-    rng_t rng;
-    rng_seed (&rng, self->seed ^ 0x6e616d65);
-    self->duplicate_name = true;
-    scenario_drop_faults (self);
-    self->first_count = (uint32_t) scenario_between (&rng, 2, 5);
-    self->nodes_count = self->first_count + 2;
-    self->reconfigs[0] = (reconfig_t){.kind = RECONFIG_JOIN, .after_us = 5000000};
-    self->reconfigs_count = 1;
-    if (self->settings.partitions > 16)
-        self->settings.partitions = 16;
-    self->settings.n = (uint8_t) scenario_between (&rng, 2, 3);
-    self->settings.r = self->settings.w = 2;
-    self->settings.policy = POLICY_SIBLINGS;
-    return true;
-}
-
-bool directed_double_removal (scenario_t *self)
-{
-    rng_t rng;
-    rng_seed (&rng, self->seed ^ 0x726976616c);
-    self->double_removal = true;
-    scenario_drop_faults (self);
-    self->nodes_count = self->first_count = (uint32_t) scenario_between (&rng, 4, 7);
-    self->zones_count = 1;
-    self->reconfigs[0] = (reconfig_t){.kind = RECONFIG_REMOVE, .after_us = 10000000};
-    self->reconfigs_count = 1;
-    if (self->settings.partitions > 16)
-        self->settings.partitions = 16;
-    self->settings.n = self->settings.r = self->settings.w = 2;
-    self->settings.policy = POLICY_SIBLINGS;
-    self->settings.durability = DURABILITY_BATCH;
     return true;
 }
 
@@ -136,7 +73,7 @@ bool directed_expiry (scenario_t *self)
     self->on[FAULT_LOSS] = rng_below (&rng, 2) == 0;
     self->rate[FAULT_LOSS] = self->on[FAULT_LOSS] ? 20000 : 0;
     self->keys_count = rng_below (&rng, 2) ? 5 : 20;
-    s_keep_three (self);
+    scenario_keep_three (self);
     self->settings.policy = rng_below (&rng, 3) ? POLICY_SIBLINGS : POLICY_LAST_WRITE_WINS;
     self->settings.expire_ms = 5000;
     return true;
@@ -146,7 +83,7 @@ bool directed_counts (scenario_t *self)
 {
     if (self->lasting || self->purges || scenario_expels (self))
         return false;
-    self->counts = true;
+    scenario_add (self, &counter_clients_workload);
     self->reckless = self->founds_alone = self->reads_off = false;
     self->on[FAULT_DAMAGE] = false;
     if (self->nodes_count < 3)
@@ -154,7 +91,7 @@ bool directed_counts (scenario_t *self)
     if (self->first_count < 3)
         self->first_count = 3;
     self->keys_count = 20;
-    s_keep_three (self);
+    scenario_keep_three (self);
     return true;
 }
 
@@ -162,7 +99,7 @@ bool directed_blackout (scenario_t *self)
 {
     if (!directed_counts (self))
         return false;
-    self->blackout = true;
+    scenario_set_option (self, &counter_clients_workload, COUNTS_BLACKOUT, true);
     scenario_drop_faults (self);
     self->reconfigs_count = 0;
     self->nodes_count = self->first_count;
@@ -188,7 +125,7 @@ bool directed_fields (scenario_t *self)
         self->length_us[FAULT_KILL] = 1000000;
     }
     self->keys_count = rng_below (&rng, 2) ? 2 : 5;
-    s_keep_three (self);
+    scenario_keep_three (self);
     self->settings.policy = POLICY_SIBLINGS;
     return true;
 }
@@ -207,8 +144,8 @@ bool directed_shop (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x73686f70);
-    self->shop = true;
-    self->resets = rng_below (&rng, 4) == 0;
+    scenario_add (self, &shop_clients_workload);
+    scenario_set_option (self, &shop_clients_workload, SHOP_RESETS, rng_below (&rng, 4) == 0);
     if (scenario_expels (self) || scenario_merges (self)) {
         self->reconfigs_count = 0;
         self->nodes_count = self->first_count;
@@ -219,7 +156,7 @@ bool directed_shop (scenario_t *self)
     self->keys_count = 40;
     /* Clients pause after one operation in three. */
     self->mean_think_us = 3 * self->mean_think_us + 100000;
-    s_keep_three (self);
+    scenario_keep_three (self);
     self->settings.repair_s = rng_below (&rng, 3) ? 10 : 1;
     self->settings.policy = rng_below (&rng, 3) ? POLICY_SIBLINGS : POLICY_LAST_WRITE_WINS;
     self->settings.expire_ms = rng_below (&rng, 2) ? 1000 : 5000;
@@ -244,7 +181,8 @@ bool directed_folds (scenario_t *self)
     if (self->lasting)
         return false;
     directed_shop (self);
-    self->folds = self->purges = self->on[FAULT_KILL] = true;
+    scenario_set_option (self, &shop_clients_workload, SHOP_FOLDS, true);
+    self->awaits_repair = self->purges = self->on[FAULT_KILL] = true;
     self->length_us[FAULT_KILL] = 2000000;
     for (int i = 0; i < FAULT_COUNT; i++)
         if (self->mean_us[i] > 0)
@@ -259,7 +197,7 @@ bool directed_folds (scenario_t *self)
     self->rest_us = 0;
     self->settings.partitions = self->settings.partitions > 4 ? 4 : self->settings.partitions;
     self->settings.repair_s = rng_below (&rng, 2) ? 30 : 120;
-    self->resets = rng_below (&rng, 4) > 0;
+    scenario_set_option (self, &shop_clients_workload, SHOP_RESETS, rng_below (&rng, 4) > 0);
     if (self->rate[FAULT_LOSS] > 50000)
         self->rate[FAULT_LOSS] = 50000;
     self->settings.grace_s = scenario_between (&rng, 1, 20);
@@ -279,7 +217,8 @@ bool directed_salvage (scenario_t *self)
         self->on[FAULT_WIPE] = true;
         self->mean_us[FAULT_WIPE] = scenario_between (&rng, 2000000, 10000000);
         self->length_us[FAULT_WIPE] = 1000000;
-        self->reckless = !self->counts && !self->shop && rng_below (&rng, 2);
+        self->reckless = !scenario_has (self, &counter_clients_workload) &&
+                         !scenario_has (self, &shop_clients_workload) && rng_below (&rng, 2);
     }
     self->salvages = true;
     self->founds_alone = false;
@@ -303,8 +242,8 @@ bool directed_lost_giver (scenario_t *self)
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x6769766572);
     scenario_drop_faults (self);
-    s_keep_three (self);
-    self->lost_giver = true;
+    scenario_keep_three (self);
+    self->wipes_givers = true;
     self->first_count = (uint32_t) scenario_between (&rng, 3, 4);
     self->nodes_count = self->first_count + 2;
     self->reconfigs_count = 2;
@@ -314,30 +253,6 @@ bool directed_lost_giver (scenario_t *self)
     scenario_set_fault (self, FAULT_WIPE, 0, 300000);
     scenario_set_fault (self, FAULT_CUT_OFF, 0, 6000000);
     self->ops_count = self->ops_given ? self->ops_count : 150;
-    scenario_pace (self);
-    return true;
-}
-
-bool directed_wrong_folders (scenario_t *self)
-{
-    static const fault_t wires[] = {FAULT_LOSS, FAULT_DUPLICATE, FAULT_REORDER};
-    rng_t rng;
-    rng_seed (&rng, self->seed ^ 0x77726f6e67);
-    scenario_drop_faults (self);
-    s_keep_three (self);
-    self->wrong_folders = true;
-    self->reconfigs_count = 0;
-    self->nodes_count = self->first_count = (uint32_t) scenario_between (&rng, 4, 6);
-    self->settings.n = (uint8_t) scenario_between (&rng, 1, 3);
-    if (self->settings.n == 1)
-        self->settings.r = self->settings.w = 1;
-    else
-        scenario_set_fault (self, FAULT_WIPE, 4000000, 2000000);
-    for (size_t i = 0; i < sizeof wires / sizeof wires[0]; i++) {
-        self->on[wires[i]] = rng_below (&rng, 2);
-        self->rate[wires[i]] = self->on[wires[i]] ? 20000 : 0;
-    }
-    self->ops_count = self->ops_given ? self->ops_count : 100;
     scenario_pace (self);
     return true;
 }

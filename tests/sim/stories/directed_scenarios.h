@@ -11,12 +11,6 @@
 /*  A founder loses its disk in a power cut, keeps its seeds, and boots with the others. No node is
  *  isolated, so it finds them before it may found a cluster. */
 bool directed_homecoming (scenario_t *self);
-/*  Two operators remove each other's members, and no other fault occurs. */
-bool directed_split_brain (scenario_t *self);
-/*  Two machines have the same name. */
-bool directed_duplicate_name (scenario_t *self);
-/*  Two machines are lost at once, and two operators remove one each, independently. */
-bool directed_double_removal (scenario_t *self);
 /*  All disks are slow from the first start on, and some nodes are killed. Members may change. */
 bool directed_sluggish (scenario_t *self);
 /*  Values have a ttl, clocks jump, and frames are lost. No other fault occurs. */
@@ -42,8 +36,6 @@ bool directed_salvage (scenario_t *self);
 bool directed_large (scenario_t *self);
 /*  Nodes join, and those that give them slots lose their disks (transfer_faults.h). */
 bool directed_lost_giver (scenario_t *self);
-/*  Disks are lost one at a time, and no operator accepts a loss. wrong_folders_play follows. */
-bool directed_wrong_folders (scenario_t *self);
 
 /*  One node at a time loses some of its links, but never all. So each node reaches a majority of a
  *  key's owners, at least through another node. */

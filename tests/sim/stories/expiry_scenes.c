@@ -6,6 +6,8 @@
 #include "simulator/scene.h"
 #include "simulator/settle.h"
 #include "simulator/shop_history.h"
+#include "simulator/shop_clients.h"
+#include "simulator/scenario_changes.h"
 
 #define NOTICED_S 10u /* Gossip has noticed a cut, its end, or another time after so long. */
 #define LIFE_S 60u
@@ -14,7 +16,7 @@
 /*  Sends an `add` or an `expire` of the shop's first key. It is strict unless `w` is 1. */
 static void s_write (sim_t *sim, const node_t *node, op_t op, uint64_t ttl_ms, uint8_t w)
 {
-    shop_key_t *key = &sim->shop[0];
+    shop_key_t *key = shop_history_key (sim, 0);
     uint8_t number = (uint8_t) key->count++;
     shop_write_t *write = &key->writes[number];
     *write = (shop_write_t){.op = op,
@@ -35,7 +37,7 @@ static void s_write (sim_t *sim, const node_t *node, op_t op, uint64_t ttl_ms, u
     if (ttl_ms > 0)
         GIVE (request, &request, ttl_ms, ttl_ms);
     request_spec_t spec = {
-        .op = op, .strict = write->strict, .shop_write = number + 1u, .rest = &request};
+        .op = op, .strict = write->strict, .own_write = number + 1u, .rest = &request};
     scene_reach (sim, settle_try (sim, &spec, node) == STATUS_OK, "a write is acknowledged");
     write->done_us = sim->now_us;
 }
@@ -46,7 +48,7 @@ static uint32_t s_read (sim_t *sim, const node_t *node)
     request_spec_t spec = {.op = OP_GET, .fields = true, .strict = true, .r = 3};
     status_t status = settle_try (sim, &spec, node);
     scene_reach (sim, status == STATUS_OK || status == STATUS_NOT_FOUND, "a get is answered");
-    return sim->shop[0].bases[0].shown.of[0];
+    return shop_history_key (sim, 0)->bases[0].shown.of[0];
 }
 
 static void s_play_carried (sim_t *sim)
@@ -88,7 +90,7 @@ static void s_play_ahead (sim_t *sim)
 static bool s_plan (scenario_t *plan, void (*play) (sim_t *sim))
 {
     scene_plan (plan, 3, 3, play);
-    plan->shop = true;
+    scenario_add (plan, &shop_clients_workload);
     plan->settings.grace_s = 86400;
     return true;
 }

@@ -22,7 +22,7 @@
 enum { MISSED_KEY, MISSED_EXPIRY, MISSED_RENEWAL, MISSED_DELETE, MISSED_COUNT };
 #define KEYS_COUNT (2u * MISSED_COUNT)
 
-typedef struct last_owner {
+typedef struct {
     rng_t rng;
     node_t *owners[3], *fallbacks[2]; /* The first owner is the last one. */
     uint32_t keys;                    /* that were used */
@@ -30,6 +30,11 @@ typedef struct last_owner {
     char command[COMMAND_BYTES];      /* the last one */
     bytes_t reply;                    /* to it */
 } last_owner_t;
+
+static last_owner_t *s_self (const sim_t *sim)
+{
+    return scene_state (sim);
+}
 
 /* ---- commands ---- */
 
@@ -42,7 +47,7 @@ static const node_t *s_site (const node_t *one, const node_t *other)
 /*  Sends VERB KEY REST through the gateway beside `site`. Returns whether the reply is no error. */
 static bool s_say (sim_t *sim, const node_t *site, const char *verb, uint32_t key, const char *rest)
 {
-    last_owner_t *self = sim->last_owner;
+    last_owner_t *self = s_self (sim);
     char name[32];
     names_burst (key, name, sizeof name);
     snprintf (self->command, sizeof self->command, "%s %s%s", verb, name, rest);
@@ -61,7 +66,7 @@ static void s_try (sim_t *sim, const node_t *site, available_row_t row, const ch
 {
     s_say (sim, site, verb, key, rest);
     if (!sim->failed)
-        available_check_command (sim, site, row, sim->last_owner->command, sim->last_owner->reply);
+        available_check_command (sim, site, row, s_self (sim)->command, s_self (sim)->reply);
 }
 
 /*  Tries each row of the table on new keys, and then on relaxed ones. A cart that is a set stays
@@ -79,11 +84,11 @@ static void s_visit (sim_t *sim, const node_t *site)
         {AVAILABLE_MAJORITY, "EXPIRE", " 60"},   {AVAILABLE_MAJORITY, "SETNX", " anna"},
     };
     for (size_t i = 0; i < sizeof commands / sizeof *commands && !sim->failed; i++)
-        s_try (sim, site, commands[i].row, commands[i].verb, sim->last_owner->keys++,
+        s_try (sim, site, commands[i].row, commands[i].verb, s_self (sim)->keys++,
                commands[i].rest);
     for (size_t i = 0; i < sizeof commands / sizeof *commands && !sim->failed; i++)
         s_try (sim, site, available_relax (commands[i].row), commands[i].verb,
-               RELAXED_FROM + sim->last_owner->keys++, commands[i].rest);
+               RELAXED_FROM + s_self (sim)->keys++, commands[i].rest);
     const scene_call_t *get = scene_wait (sim, scene_send (sim, site, OP_GET, (request_t){0}));
     available_check_get (sim, site, get->status, get->frame);
 }
@@ -92,7 +97,7 @@ static void s_visit (sim_t *sim, const node_t *site)
 
 static void s_lose (sim_t *sim, node_t *node)
 {
-    if (rng_below (&sim->last_owner->rng, 2) == 0)
+    if (rng_below (&s_self (sim)->rng, 2) == 0)
         sim_node_fall (sim, node, FAULT_KILL);
     else
         scene_cut (sim, node, true);
@@ -119,7 +124,7 @@ static void s_write_old (sim_t *sim, const node_t *site, uint32_t key)
 /*  The fallbacks are cut off too, so that no hint tells the last owner what it has missed. */
 static void s_leave_behind (sim_t *sim)
 {
-    last_owner_t *self = sim->last_owner;
+    last_owner_t *self = s_self (sim);
     const node_t *site = s_site (self->owners[1], self->owners[2]);
     node_t *const away[] = {self->owners[0], self->fallbacks[0], self->fallbacks[1]};
     char expiry[16];
@@ -171,7 +176,7 @@ static void s_check_keys (sim_t *sim)
     static const char *const missed[] = {"the key", "its expiry time", "its renewal", "its delete"};
     for (uint32_t key = 0; key < KEYS_COUNT; key++)
         for (size_t i = 0; i < 3; i++) {
-            const node_t *owner = sim->last_owner->owners[i];
+            const node_t *owner = s_self (sim)->owners[i];
             bool stays = key / 2 == MISSED_KEY || key / 2 == MISSED_RENEWAL;
             bool old = s_shows (sim, owner, key, "old");
             if (!s_shows (sim, owner, key, "new") || (stays && !old))
@@ -186,7 +191,7 @@ static void s_check_keys (sim_t *sim)
 
 static void s_write_at_last_owner (sim_t *sim)
 {
-    last_owner_t *self = sim->last_owner;
+    last_owner_t *self = s_self (sim);
     size_t stays = rng_below (&self->rng, 2);
     const node_t *site = s_site (self->owners[0], self->fallbacks[stays]);
     scene_reach (sim,
@@ -209,7 +214,7 @@ static void s_write_at_last_owner (sim_t *sim)
 
 static void s_write_without_owner (sim_t *sim)
 {
-    last_owner_t *self = sim->last_owner;
+    last_owner_t *self = s_self (sim);
     const node_t *site = s_site (self->fallbacks[0], self->fallbacks[1]);
     for (size_t i = 0; i < 3; i++) {
         s_lose (sim, self->owners[i]);
@@ -226,7 +231,7 @@ static void s_play (sim_t *sim)
     last_owner_t self = {.fallbacks = {scene_fallback (sim, 0), scene_fallback (sim, 1)},
                          .keys = KEYS_COUNT,
                          .relaxes = sim->plan.seed % 2 == 1};
-    sim->last_owner = &self;
+    scene_set_state (sim, &self);
     rng_seed (&self.rng, sim->plan.seed ^ 0x6f776e6572);
     for (uint8_t i = 0; i < 3; i++)
         self.owners[i] = scene_owner (sim, (uint8_t) ((sim->plan.seed + i) % 3));
@@ -241,7 +246,7 @@ static void s_play (sim_t *sim)
     s_write_without_owner (sim);
     s_heal (sim);
     gateways_stop (sim);
-    sim->last_owner = NULL;
+    scene_set_state (sim, NULL);
 }
 
 bool last_owner_direct (scenario_t *plan)

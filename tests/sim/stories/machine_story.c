@@ -7,6 +7,7 @@
 #include "simulator/scene.h"
 #include "shard_draw.h"
 #include "simulator/checkers/one_machine.h"
+#include "simulator/scenario_changes.h"
 
 #define REPLICAS 3u
 #define NODES_COUNT 8u

@@ -95,7 +95,7 @@ static void s_play (sim_t *sim)
 bool purge_backlog_direct (scenario_t *plan)
 {
     scene_plan (plan, 3 + (uint32_t) (plan->seed / 2 % 2), 3, s_play);
-    plan->purges = plan->short_lived = true;
+    plan->purges = plan->purges_expired_only = true;
     plan->settings.grace_s = 86400;
     plan->settings.partitions = plan->seed / 4 % 2 == 0 ? 1 : 8;
     return true;

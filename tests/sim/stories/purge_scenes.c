@@ -11,6 +11,7 @@
 #include "simulator/scene.h"
 #include "simulator/sim_node.h"
 #include "simulator/checkers/inventory.h"
+#include "simulator/scenario_changes.h"
 
 #define PASS_S 20u                                       /* longer than a pass of the search */
 #define PURGE_S (LIMIT_PURGE_AGE_MS / 1000 + 2 * PASS_S) /* A purge has ended by then. */
@@ -37,7 +38,7 @@ static bool s_plan_without_hints (scenario_t *plan, void (*play) (sim_t *sim))
 static bool s_plan_brief (scenario_t *plan, void (*play) (sim_t *sim))
 {
     s_plan (plan, 3, play);
-    plan->short_lived = true;
+    plan->purges_expired_only = true;
     plan->settings.grace_s = 86400;
     return true;
 }

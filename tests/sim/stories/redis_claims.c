@@ -44,7 +44,7 @@ static const struct {
     [HSET] = {"HSET", "HSET cart tea #\n", .merges = true},
 };
 
-typedef struct redis_claims {
+typedef struct {
     rng_t rng;
     phase_t phase;
     unsigned round, awaited;
@@ -57,11 +57,16 @@ typedef struct redis_claims {
     unsigned served[PHASES_COUNT], refused[PHASES_COUNT]; /* increments */
 } redis_claims_t;
 
+static redis_claims_t *s_self (const sim_t *sim)
+{
+    return scene_state (sim);
+}
+
 /* ---- replies ---- */
 
 static void s_take_number (sim_t *sim, unsigned kind, bytes_t reply)
 {
-    redis_claims_t *self = sim->redis_claims;
+    redis_claims_t *self = s_self (sim);
     bool refused = bytes_begin (reply, bytes_text ("-TRYAGAIN "));
     self->refused[self->phase] += refused;
     self->counted[kind] += !refused;
@@ -77,7 +82,7 @@ static void s_take_number (sim_t *sim, unsigned kind, bytes_t reply)
 
 static void s_listen (sim_t *sim, const gateway_news_t *news)
 {
-    redis_claims_t *self = sim->redis_claims;
+    redis_claims_t *self = s_self (sim);
     unsigned kind = news->client % KINDS_COUNT;
     bool queues = kind == GET_DEL && news->reply.size > 0 && news->reply.data[0] == '+';
     if (!news->ends || queues)
@@ -104,7 +109,7 @@ static void s_listen (sim_t *sim, const gateway_news_t *news)
 
 static void s_await (sim_t *sim)
 {
-    SCENE_AWAIT (sim, REPLY_S, sim->redis_claims->awaited == 0, "each command has its reply");
+    SCENE_AWAIT (sim, REPLY_S, s_self (sim)->awaited == 0, "each command has its reply");
 }
 
 /*  Sends the lines with the round's digit in place of each `#`. */
@@ -114,7 +119,7 @@ static void s_send (sim_t *sim, uint32_t gateway, uint32_t client, const char *t
     snprintf (lines, sizeof lines, "%s", text);
     for (char *mark; (mark = strchr (lines, '#'));)
         *mark = (char) ('0' + round);
-    sim->redis_claims->awaited++;
+    s_self (sim)->awaited++;
     gateways_send_pipeline (sim, gateway, client, bytes_text (lines));
 }
 
@@ -144,10 +149,10 @@ static void s_race_renewal (sim_t *sim, unsigned round)
     s_send (sim, 1 + round % 3, RENEWER, "GETEX plan-# EX 900\n", round);
     s_send (sim, 0, WRITER, "SET plan-# 2\n", round);
     s_await (sim);
-    bool renewed_old = sim->redis_claims->shown == 1;
+    bool renewed_old = s_self (sim)->shown == 1;
     s_send (sim, 0, RENEWER, "TTL plan-#\n", round);
     s_await (sim);
-    if (renewed_old && sim->redis_claims->shown != -1)
+    if (renewed_old && s_self (sim)->shown != -1)
         sim_fail (sim, "one-redis", "GETEX shows the old value of plan-%u, and renews the new one",
                   round);
 }
@@ -157,7 +162,7 @@ static bool s_has_one_owner (sim_t *sim, unsigned side)
 {
     unsigned owners = 0;
     for (uint8_t slot = 0; slot < sim->plan.settings.n && sim->plan.regions_count == 0; slot++)
-        owners += (sim->redis_claims->side >> scene_owner (sim, slot)->index & 1) == side;
+        owners += (s_self (sim)->side >> scene_owner (sim, slot)->index & 1) == side;
     return owners == 1;
 }
 
@@ -165,7 +170,7 @@ static bool s_has_one_owner (sim_t *sim, unsigned side)
  *  delete of a missing key, and is refused. The last gateway of each side sends one such DEL. */
 static void s_check_deletes (sim_t *sim)
 {
-    redis_claims_t *self = sim->redis_claims;
+    redis_claims_t *self = s_self (sim);
     for (unsigned side = 0; side < 2 && !sim->failed; side++) {
         bool alone = s_has_one_owner (sim, side);
         if (self->doubted[side] > 0 && (!alone || self->deleted[side] == 0))
@@ -186,7 +191,7 @@ static void s_check_deletes (sim_t *sim)
 
 static void s_play_round (sim_t *sim)
 {
-    redis_claims_t *self = sim->redis_claims;
+    redis_claims_t *self = s_self (sim);
     memset (self->redeemed, 0, sizeof self->redeemed);
     self->deleted[0] = self->deleted[1] = self->doubted[0] = self->doubted[1] = 0;
     uint32_t first = (uint32_t) rng_below (&self->rng, CLIENTS_COUNT);
@@ -220,7 +225,7 @@ static void s_cut (sim_t *sim, unsigned side, uint64_t until_us)
 static void s_play (sim_t *sim, unsigned side)
 {
     redis_claims_t self = {.side = side};
-    sim->redis_claims = &self;
+    scene_set_state (sim, &self);
     rng_seed (&self.rng, sim->plan.seed ^ 0x636c61696d73);
     gateways_start_given (sim, GATEWAYS_MAX_COUNT, (uint32_t[]){1, 2, 4, 8}, "", s_listen);
     scene_pass (sim, 2);
@@ -239,7 +244,7 @@ static void s_play (sim_t *sim, unsigned side)
                  "one side of the cut counts, and the other is refused");
     scene_reach (sim, self.served[HEALED] > 0, "the counting goes on after the cut");
     gateways_stop (sim);
-    sim->redis_claims = NULL;
+    scene_set_state (sim, NULL);
 }
 
 /*  The small side has one owner and one fallback, or two owners. The last node has no gateway. */

@@ -1,10 +1,16 @@
 /*  resize_scenarios.c - see resize_scenarios.h. */
 #include "resize_scenarios.h"
 
+#include "simulator/counter_clients.h"
+#include "simulator/region_operator.h"
+#include "simulator/shop_clients.h"
+#include "simulator/scenario_changes.h"
+
 /*  In every other run with faults, replicas miss many writes, and few of those are replaced. */
 static void s_draw_gaps (scenario_t *self, rng_t *rng)
 {
-    self->gaps = !scenario_calm (self) && !self->shop && !self->expires && rng_below (rng, 2);
+    self->gaps = !scenario_calm (self) && !scenario_has (self, &shop_clients_workload) &&
+                 !self->expires && rng_below (rng, 2);
     if (!self->gaps)
         return;
     self->keys_count = 20;
@@ -47,24 +53,19 @@ void resize_scenarios_replicas (scenario_t *self)
         self->link_jitter_us = (uint32_t) scenario_between (&rng, 3000, 30000);
 }
 
-void resize_scenarios_retreat (scenario_t *self)
-{
-    self->retreats = true;
-    scenario_set_fault (self, FAULT_FULL_DISK, PLAN_SHORT_US / 5 * (self->purges ? 10 : 1),
-                        PLAN_SHORT_US / 2);
-}
-
 /*  Draws the faults of a plot with regions. */
 static void s_draw_plot (scenario_t *self, rng_t *rng)
 {
     self->plot_us = (uint32_t) scenario_between (rng, 1, scenario_load_us (self) / 2);
     if (self->plot >= PLOT_CUTS) {
         scenario_drop_faults (self);
-        self->salvages = self->blackout = self->folds = false;
+        self->salvages = self->awaits_repair = false;
+        scenario_set_option (self, &counter_clients_workload, COUNTS_BLACKOUT, false);
+        scenario_set_option (self, &shop_clients_workload, SHOP_FOLDS, false);
         self->cold_share = 0;
     }
     scenario_pace (self);
-    if (!self->folds)
+    if (!self->awaits_repair)
         self->settings.repair_s = self->settings.repair_s < 10 ? 5 : 15;
     if (self->plot < PLOT_CUTS)
         s_draw_gaps (self, rng);
@@ -91,7 +92,7 @@ void resize_scenarios_regions (scenario_t *self, plot_t plot)
     self->plot = plot;
     s_draw_plot (self, &rng);
     self->regions_count = rng_below (&rng, 4) ? 2 : 3;
-    if (self->plot == PLOT_LOSS && self->regions_count == 3 && !self->folds)
+    if (self->plot == PLOT_LOSS && self->regions_count == 3 && !self->awaits_repair)
         self->settings.repair_s = 30; /* The lost region is removed in less time than this. */
     uint32_t joining = self->nodes_count - self->first_count;
     self->first_count = 2u * self->regions_count + (uint32_t) rng_below (&rng, 4);
@@ -102,6 +103,8 @@ void resize_scenarios_regions (scenario_t *self, plot_t plot)
     self->settings.n = LIMIT_N;
     self->settings.timeout_ms = 2000;
     s_allow_changes (self);
+    self->reconfigs[self->reconfigs_count - 1].script = &region_operator_script;
+    scenario_add (self, &region_operator_workload);
     self->first_n =
         (uint8_t) scenario_between (&rng, self->min_n, self->first_count / self->regions_count);
     if (self->plot == PLOT_RESIZE) /* a region begins and ends with one replica */

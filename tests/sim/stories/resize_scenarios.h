@@ -10,8 +10,6 @@
 
 /*  Operators change n all the time. The plan keeps its faults and other commands. */
 void resize_scenarios_replicas (scenario_t *self);
-/*  Extends such a plan: disks lack the room for moves, and operators cancel leaves. */
-void resize_scenarios_retreat (scenario_t *self);
 /*  Makes two or three regions of two to four nodes each. */
 void resize_scenarios_regions (scenario_t *self, plot_t plot);
 

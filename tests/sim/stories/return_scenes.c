@@ -91,7 +91,7 @@ static void s_check (play_t *self, const node_t *site, played_verb_t verb, uint3
     if (!bytes_equal (reply, bytes_text (self->reply)))
         sim_fail (self->sim, "redis-read", "with all nodes in reach, %s misses an answered write",
                   self->command);
-    if (self->sim->gateways->counted)
+    if (gateways_of (self->sim)->counted)
         sim_fail (self->sim, "needless-merge", "with all nodes in reach, %s counts as merged",
                   self->command);
 }
@@ -135,7 +135,7 @@ static void s_check_silence (play_t *self, unsigned back)
     const node_t *site = &sim->nodes[__builtin_ctz (back)];
     for (uint32_t i = 0; i < SPARE_COUNT && site->index < GATEWAYS_MAX_COUNT; i++) {
         s_send (self, site, i == 0 ? VERB_GET : VERB_INCR, KEYS_COUNT + i);
-        if (!sim->gateways->counted)
+        if (!gateways_of (sim)->counted)
             sim_fail (sim, "redis-read", "%s may miss a write, and is not counted", self->command);
     }
     for (size_t i = 0; i < sim->plan.nodes_count; i++)

@@ -43,6 +43,16 @@
 #include "simulator/user_operator.h"
 #include "vote_scenes.h"
 #include "waiting_sessions.h"
+#include "simulator/split_brain.h"
+#include "simulator/duplicate_name.h"
+#include "simulator/double_removal.h"
+#include "simulator/wrong_folders.h"
+#include "simulator/lock_clients.h"
+#include "simulator/region_operator.h"
+#include "simulator/retreat.h"
+#include "simulator/scenario_draw.h"
+#include "simulator/shop_clients.h"
+#include "simulator/scenario_changes.h"
 
 #define STRIDE 23u /* Consecutive seeds are this many places apart in the table. */
 
@@ -76,8 +86,10 @@ static bool s_draw_clients (scenario_t *plan, unsigned plain)
         directed_shop,   directed_shop,   directed_folds,  directed_expiry, directed_fields};
     rng_t rng;
     rng_seed (&rng, plan->seed ^ 0x757365727320);
-    for (size_t i = 0; i < plan->reconfigs_count; i++)
+    for (size_t i = 0; i < plan->reconfigs_count; i++) {
         plan->reconfigs[i].alive = plan->reconfigs[i].merges = false;
+        plan->reconfigs[i].script = NULL;
+    }
     if (rng_below (&rng, 16) >= plain &&
         !others[rng_below (&rng, sizeof others / sizeof others[0])](plan))
         return false;
@@ -99,14 +111,15 @@ static bool s_retreat (scenario_t *plan)
         leaves |= plan->reconfigs[i].kind == RECONFIG_LEAVE;
     if (!leaves || plan->lasting || !s_replicas (plan))
         return false;
-    resize_scenarios_retreat (plan);
+    retreat_direct (plan);
     return true;
 }
 
 /*  A shop never loses a region, because its checkers cannot tell which writes go with it. */
 static bool s_with_regions (scenario_t *plan, plot_t plot)
 {
-    if (!s_draw_clients (plan, 11) || (plot == PLOT_LOSS && plan->shop))
+    if (!s_draw_clients (plan, 11) ||
+        (plot == PLOT_LOSS && scenario_has (plan, &shop_clients_workload)))
         return false;
     resize_scenarios_regions (plan, plot);
     return true;
@@ -143,7 +156,10 @@ static bool s_older_copy (scenario_t *plan)
     if (plan->on[FAULT_CLONE] || plan->founds_alone || plan->first_count < 2 ||
         plan->first_count > 4 || plan->settings.n < 2 || !s_draw_clients (plan, 8) || !plan->purges)
         return false;
-    scenario_set_fault (plan, FAULT_RESTORE, plan->folds ? 200000000 : 25000000, 1000000);
+    scenario_set_fault (plan, FAULT_RESTORE,
+                        scenario_has_option (plan, &shop_clients_workload, SHOP_FOLDS) ? 200000000
+                                                                                       : 25000000,
+                        1000000);
     scenario_set_fault (plan, FAULT_PARTITION, 1000000000, 1000000);
     return true;
 }
@@ -154,13 +170,14 @@ static bool s_short_lived (scenario_t *plan)
 {
     rng_t rng;
     rng_seed (&rng, plan->seed ^ 0x6272696566);
-    if (!plan->purges || plan->on[FAULT_CLONE] || plan->split_brain)
+    if (!plan->purges || plan->on[FAULT_CLONE])
         return false;
     if (!(rng_below (&rng, 4) > 0 ? directed_shop : directed_expiry) (plan))
         return false;
-    plan->short_lived = true;
+    plan->purges_expired_only = true;
     plan->settings.grace_s = 86400;
-    plan->locks = rng_below (&rng, 2) == 0 && scenario_compares (plan);
+    if (rng_below (&rng, 2) == 0 && scenario_compares (plan))
+        scenario_add (plan, &lock_clients_workload);
     if (rng_below (&rng, 3) == 0)
         scenario_set_fault (plan, FAULT_CLOCK, scenario_magnitude (&rng, 60000000, 400000000), 1);
     if (rng_below (&rng, 3) == 0 && plan->first_count <= 4 && plan->reconfigs_count == 0) {
@@ -223,7 +240,7 @@ static bool s_region_backlog (scenario_t *plan)
  *  themselves for the cluster, and those that measure a link or read repair. */
 static bool s_may_decide (const scenario_t *plan)
 {
-    return !plan->split_brain && plan->plot != PLOT_BACKLOG && scenario_compares (plan);
+    return !split_brain_is_in (plan) && plan->plot != PLOT_BACKLOG && scenario_compares (plan);
 }
 
 /*  Under last-write-wins, a conditional write does not yield to all that it has missed. */
@@ -242,7 +259,9 @@ static bool s_mix (scenario_t *plan)
     if (plan->on[FAULT_CLONE] || plan->lasting || plan->founds_alone || plan->first_count < 3 ||
         plan->settings.n < 2 || !s_draw_clients (plan, 6))
         return false;
-    uint64_t slower = plan->folds ? 40 : plan->purges ? 10 : 1;
+    uint64_t slower = scenario_has_option (plan, &shop_clients_workload, SHOP_FOLDS) ? 40
+                      : plan->purges                                                 ? 10
+                                                                                     : 1;
     for (size_t i = 0; i < sizeof faults / sizeof faults[0]; i++)
         if (!plan->on[faults[i]] && rng_below (&rng, 5) < 2) {
             /* Compilers differ in the order of arguments, so a call draws only once. */
@@ -258,18 +277,19 @@ static bool s_mix (scenario_t *plan)
     }
     if (rng_below (&rng, 3) == 0)
         directed_narrow (plan, &rng);
-    plan->redis = rng_below (&rng, 4) == 0 && s_may_serve_redis (plan);
+    if (rng_below (&rng, 4) == 0 && s_may_serve_redis (plan))
+        scenario_add (plan, &redis_clients_workload);
     return true;
 }
 
 /*  The clients of a shop replace keys without reading them. Some seeds add the story `mix`. */
 static bool s_blind (scenario_t *plan)
 {
-    plan->blind = true;
-    if (plan->seed % 4 == 1)
-        return s_mix (plan) && plan->shop;
-    directed_shop (plan);
-    if (plan->seed % 2 == 0)
+    bool mixes = plan->seed % 4 == 1;
+    if (!(mixes ? s_mix : directed_shop) (plan) || !scenario_has (plan, &shop_clients_workload))
+        return false;
+    scenario_set_option (plan, &shop_clients_workload, SHOP_BLIND, true);
+    if (mixes || plan->seed % 2 == 0)
         return true;
     /* Many mints are late, and go to another node than their coordinator. */
     scenario_drop_faults (plan);
@@ -288,7 +308,7 @@ static void s_vary_ballots (scenario_t *plan)
 {
     if (plan->seed / 2 % 2 == 1)
         plan->settings.large_bytes = 24;
-    plan->busy_locks = plan->seed / 4 % 2 == 1;
+    scenario_set_option (plan, &lock_clients_workload, LOCKS_BUSY, plan->seed / 4 % 2 == 1);
 }
 
 /*  Conditional writes run beside any other story. */
@@ -297,7 +317,7 @@ static bool s_conditional (scenario_t *plan)
     const story_t *story = s_choose (plan->seed, true);
     if (story->direct != s_conditional)
         stories_draw (story, plan->seed, plan->ops_given ? plan->ops_count : 0, plan);
-    plan->locks = true;
+    scenario_add (plan, &lock_clients_workload);
     s_vary_ballots (plan);
     return s_may_decide (plan);
 }
@@ -307,15 +327,18 @@ static bool s_conditional (scenario_t *plan)
 static bool s_redis (scenario_t *plan)
 {
     const story_t *story = s_choose (plan->seed, true);
-    if (plan->seed % 2 == 0) {
+    bool races = plan->seed % 2 == 0;
+    if (races) {
         directed_fields (plan);
-        plan->clocks_differ = plan->on[FAULT_REORDER] = true;
+        plan->on[FAULT_REORDER] = true;
         plan->rate[FAULT_REORDER] = 20000;
         plan->rate[FAULT_LOSS] /= 5;
         plan->mean_think_us = 20000 * plan->clients_count;
     } else if (story->direct != s_redis)
         stories_draw (story, plan->seed, plan->ops_given ? plan->ops_count : 0, plan);
-    plan->redis = true;
+    scenario_add (plan, &redis_clients_workload);
+    if (races)
+        scenario_set_option (plan, &redis_clients_workload, REDIS_CLOCKS_DIFFER, true);
     if (plan->plot >= PLOT_CUTS) /* Their decisions wait for the link beside the other requests. */
         plan->settings.in_flight_count += 2 * REDIS_CLIENTS_COUNT;
     s_vary_ballots (plan);
@@ -345,7 +368,7 @@ static bool s_leases (scenario_t *plan)
 {
     if (!directed_expiry (plan))
         return false;
-    plan->locks = true;
+    scenario_add (plan, &lock_clients_workload);
     if (plan->seed % 2 == 1) {
         scenario_set_fault (plan, FAULT_KILL, 20000000, 1000000);
         scenario_set_fault (plan, FAULT_CUT_OFF, 20000000, 3000000);
@@ -353,14 +376,13 @@ static bool s_leases (scenario_t *plan)
     return s_may_decide (plan);
 }
 
-/*  Owners miss many conditional writes, and one after another loses its disk or gets an old one. */
 /*  Most conditional writes can take the short path, and power cuts are frequent. */
 static bool s_short_path (scenario_t *plan)
 {
     if (plan->settings.n != 3 || plan->first_count < 3 || plan->first_count > 4 ||
         plan->founds_alone || plan->lasting)
         return false;
-    plan->locks = true;
+    scenario_add (plan, &lock_clients_workload);
     plan->settings.durability = DURABILITY_BATCH;
     plan->settings.large_bytes = 0;
     plan->on[FAULT_LOSS] &= plan->seed % 4 == 0; /* Time-outs close the short path. */
@@ -368,12 +390,13 @@ static bool s_short_path (scenario_t *plan)
     return s_may_decide (plan);
 }
 
+/*  Owners miss many conditional writes, and one after another loses its disk or gets an old one. */
 static bool s_lost_ballots (scenario_t *plan)
 {
     if (plan->settings.n != 3 || plan->first_count < 3 || plan->first_count > 4 || plan->purges ||
         plan->founds_alone || plan->lasting || plan->on[FAULT_CLONE] || !s_draw_clients (plan, 16))
         return false;
-    plan->locks = true;
+    scenario_add (plan, &lock_clients_workload);
     s_vary_ballots (plan);
     plan->reckless = false;
     plan->settings.hints_bytes = 1;
@@ -397,12 +420,12 @@ static bool s_voters (scenario_t *plan)
     if (!s_draw_clients (plan, 16))
         return false;
     resize_scenarios_regions (plan, plot);
-    plan->locks = true;
+    scenario_add (plan, &lock_clients_workload);
     s_vary_ballots (plan);
     if (plot == PLOT_CUTS) /* Decisions wait for the link beside the other requests. */
         plan->settings.in_flight_count = 4096;
-    plan->seesaws = plot < PLOT_LOSS && !plan->purges;
-    if (plan->seesaws) {
+    if (plot < PLOT_LOSS && !plan->purges) {
+        scenario_set_option (plan, &region_operator_workload, REGIONS_SEESAW, true);
         plan->settings.hints_bytes = 1;
         plan->settings.repair_s = 30;
         plan->mean_think_us += plan->rest_us / 16;
@@ -430,15 +453,15 @@ static const story_t s_stories[] = {
     {"short-path", 0, s_short_path},
     {"older-copy", 1, s_older_copy},
     {"retreat", 1, s_retreat},
-    {"wrong-folders", 1, directed_wrong_folders},
+    {"wrong-folders", 1, wrong_folders_direct},
     {"purges", 1, s_purges},
     {"short-lived", 1, s_short_lived},
     {"members", 2, s_members},
     {"large", 1, directed_large},
     {"homecoming", 1, directed_homecoming},
-    {"split-brain", 1, directed_split_brain},
-    {"duplicate-name", 1, directed_duplicate_name},
-    {"double-removal", 1, directed_double_removal},
+    {"split-brain", 1, split_brain_direct},
+    {"duplicate-name", 1, duplicate_name_direct},
+    {"double-removal", 1, double_removal_direct},
     {"lost-giver", 1, directed_lost_giver},
     {"sluggish", 1, directed_sluggish},
     {"burst", 0, burst_direct},
@@ -652,10 +675,11 @@ static bool s_may_lack_majority (const scenario_t *plan)
 
 void stories_add_redis (const story_t *story, scenario_t *plan)
 {
-    if (story->weight == 0 || plan->redis || !s_may_serve_redis (plan) ||
-        (plan->purges && s_may_lack_majority (plan)))
+    if (story->weight == 0 || scenario_has (plan, &redis_clients_workload) ||
+        !s_may_serve_redis (plan) || (plan->purges && s_may_lack_majority (plan)))
         return;
-    plan->redis = plan->redis_types = true;
+    scenario_add (plan, &redis_clients_workload);
+    scenario_set_option (plan, &redis_clients_workload, REDIS_ALL_TYPES, true);
     if (plan->plot >= PLOT_CUTS) /* As in s_redis. Clients that hang up leave further requests. */
         plan->settings.in_flight_count += 16 * REDIS_CLIENTS_COUNT;
 }

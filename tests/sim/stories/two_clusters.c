@@ -10,10 +10,26 @@
 #include "simulator/sim_node.h"
 #include "simulator/checkers/foundings.h"
 #include "simulator/wrong_folders.h"
+#include "simulator/checkers/hooks.h"
 
 #define PRODUCTION_COUNT 3u
 #define STAGING 3u   /* the index of its first node */
 #define SETTLE_S 15u /* Reports have begun or ended after this time, and slots are rebuilt. */
+
+/*  Checks a founding, and tells a founder that its seed is connected, as the transport does. Other
+ *  stories have no seed that is connected and cannot answer. */
+static void s_follow_founder (sim_t *sim, node_t *self, const node_t *to, const effect_t *effect)
+{
+    const message_t *sent = effect->message;
+    foundings_sent (sim, self, sent);
+    if (sent->type != MESSAGE_greet || !sent->greet.hello.founding || !to->up)
+        return;
+    message_t *report = message_new (MESSAGE_seed_connected);
+    report->seed_connected.seed = sent->greet.seed;
+    sim_node_post (sim, self, ROLE_GOSSIP, ROLE_GOSSIP, &report);
+}
+
+static const hooks_t s_hooks = {.foreign_sent = s_follow_founder};
 
 static uint64_t s_draw (sim_t *sim, uint64_t count)
 {
@@ -182,7 +198,7 @@ static void s_read_for (sim_t *sim, unsigned seconds)
 
 static void s_expect_cluster (sim_t *sim, uint32_t gateway, size_t node)
 {
-    if (sim->gateways->items[gateway].served.cluster !=
+    if (gateways_of (sim)->items[gateway].served.cluster !=
         sim->nodes[node].actors[ROLE_GOSSIP].cluster)
         sim_fail (sim, "right-cluster", "gateway%u does not use the cluster of node%zu",
                   gateway + 1, node + 1);
@@ -248,13 +264,13 @@ static void s_play_acts (sim_t *sim)
 
 static void s_play (sim_t *sim)
 {
+    hooks_add (sim, &s_hooks, 0);
     wrong_folders_lend_all (sim, s_play_acts);
 }
 
 bool two_clusters_direct (scenario_t *plan)
 {
     scene_plan (plan, PRODUCTION_COUNT + 1, PRODUCTION_COUNT, s_play);
-    plan->two_clusters = true;
     return true;
 }
 
@@ -361,12 +377,12 @@ static void s_play_create_acts (sim_t *sim)
 
 static void s_play_create (sim_t *sim)
 {
+    hooks_add (sim, &s_hooks, 0);
     wrong_folders_lend_all (sim, s_play_create_acts);
 }
 
 bool two_clusters_direct_create (scenario_t *plan)
 {
     scene_plan (plan, PRODUCTION_COUNT, PRODUCTION_COUNT, s_play_create);
-    plan->two_clusters = true;
     return true;
 }

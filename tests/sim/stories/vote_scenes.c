@@ -10,6 +10,7 @@
 #include "simulator/scene.h"
 #include "simulator/sim_node.h"
 #include "simulator/checkers/exemptions.h"
+#include "simulator/scenario_changes.h"
 
 #define DOWN_S 10u        /* Gossip has found a node down, or up again, after this time. */
 #define FORGETS_COUNT 40u /* more than the revisions that a key keeps */

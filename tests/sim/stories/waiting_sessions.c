@@ -43,7 +43,7 @@ typedef struct {
     char reply[24];
 } session_client_t;
 
-typedef struct waiting_sessions {
+typedef struct {
     rng_t rng;
     session_client_t clients[CLIENTS_COUNT];
     uint32_t count, open;
@@ -52,12 +52,17 @@ typedef struct waiting_sessions {
     bool has_pool;  /* Each page is followed by a new one. */
 } waiting_sessions_t;
 
+static waiting_sessions_t *s_self (const sim_t *sim)
+{
+    return scene_state (sim);
+}
+
 /* ---- the clients ---- */
 
 static uint32_t s_send (sim_t *sim, uint32_t gateway, const char *verb, uint32_t key,
                         const char *rest)
 {
-    waiting_sessions_t *self = sim->waiting_sessions;
+    waiting_sessions_t *self = s_self (sim);
     char name[32];
     scene_reach (sim, self->count < CLIENTS_COUNT, "the clients are enough");
     if (sim->failed)
@@ -71,19 +76,19 @@ static uint32_t s_send (sim_t *sim, uint32_t gateway, const char *verb, uint32_t
 
 static void s_begin_page (sim_t *sim)
 {
-    waiting_sessions_t *self = sim->waiting_sessions;
+    waiting_sessions_t *self = s_self (sim);
     self->clients[s_send (sim, 0, "GET", self->keys++, "")].is_page = true;
 }
 
 static void s_hang_up (sim_t *sim, uint32_t number)
 {
-    sim->waiting_sessions->clients[number].has_left = true;
+    s_self (sim)->clients[number].has_left = true;
     gateways_hang_up (sim, 0, number);
 }
 
 static void s_listen (sim_t *sim, const gateway_news_t *news)
 {
-    waiting_sessions_t *self = sim->waiting_sessions;
+    waiting_sessions_t *self = s_self (sim);
     session_client_t *client = &self->clients[news->client];
     if (!news->ends)
         return;
@@ -109,7 +114,7 @@ static void s_listen (sim_t *sim, const gateway_news_t *news)
 
 static void s_await_replies (sim_t *sim, uint64_t limit_us)
 {
-    waiting_sessions_t *self = sim->waiting_sessions;
+    waiting_sessions_t *self = s_self (sim);
     for (uint64_t end_us = sim->now_us + limit_us;
          self->open > 0 && sim->now_us < end_us && !sim->failed;)
         sim_pass (sim, sim->now_us + TICK_US, false);
@@ -124,7 +129,7 @@ static void s_stall (sim_t *sim, stall_t stall, uint64_t until_us)
     for (node_t *node = sim->nodes; node < sim->nodes + sim->plan.nodes_count; node++)
         if (stall == STALL_PROCESS)
             node->paused_until_us = node->resumed_us =
-                until_us + rng_below (&sim->waiting_sessions->rng, 3 * TICK_US);
+                until_us + rng_below (&s_self (sim)->rng, 3 * TICK_US);
         else if (stall == STALL_REPLICA)
             node->actors[ROLE_REPLICA].stalled_until_us = until_us;
         else
@@ -134,7 +139,7 @@ static void s_stall (sim_t *sim, stall_t stall, uint64_t until_us)
 /*  Takes a visitor's second step. `first` is the client of its first one. */
 static void s_go_on (sim_t *sim, visit_t visit, uint32_t first)
 {
-    uint32_t key = sim->waiting_sessions->clients[first].key;
+    uint32_t key = s_self (sim)->clients[first].key;
     if (visit >= VISIT_LEAVES_AND_WRITES)
         s_hang_up (sim, first);
     if (visit == VISIT_WRITES_AGAIN || visit == VISIT_LEAVES_AND_WRITES)
@@ -151,7 +156,7 @@ static void s_check (sim_t *sim, stall_t stall, visit_t visit, uint32_t first)
         [VISIT_READS] = "$4\r\nanna\r\n",        [VISIT_WAITS] = "$4\r\ncart\r\n",
         [VISIT_WRITES_AGAIN] = "$4\r\npaid\r\n", [VISIT_LEAVES_AND_WRITES] = "$4\r\npaid\r\n",
         [VISIT_LEAVES_AND_LOGS_OUT] = "$-1\r\n", [VISIT_LEAVES] = "$4\r\nanna\r\n"};
-    const session_client_t *clients = sim->waiting_sessions->clients;
+    const session_client_t *clients = s_self (sim)->clients;
     uint32_t reader = visit == VISIT_READS ? first : s_send (sim, 1, "GET", clients[first].key, "");
     s_await_replies (sim, GATEWAY_TIMEOUT_US);
     if (strcmp (clients[reader].reply, expected[visit]) != 0 &&
@@ -162,7 +167,7 @@ static void s_check (sim_t *sim, stall_t stall, visit_t visit, uint32_t first)
 
 static void s_play_stall (sim_t *sim, stall_t stall)
 {
-    rng_t *rng = &sim->waiting_sessions->rng;
+    rng_t *rng = &s_self (sim)->rng;
     uint32_t keys = stall * VISITORS_COUNT, firsts[VISITORS_COUNT];
     for (uint32_t i = 0; i < VISITORS_COUNT; i++)
         s_send (sim, i % 2, "SET", keys + i, " anna");
@@ -195,7 +200,7 @@ static void s_play_stall (sim_t *sim, stall_t stall)
 /*  Returns the pages that succeed in a second. */
 static uint32_t s_measure_capacity (sim_t *sim)
 {
-    waiting_sessions_t *self = sim->waiting_sessions;
+    waiting_sessions_t *self = s_self (sim);
     self->has_pool = true;
     for (uint32_t i = 0; i < WORKERS_COUNT; i++)
         s_begin_page (sim);
@@ -211,7 +216,7 @@ static uint32_t s_measure_capacity (sim_t *sim)
 /*  Lets the clients leave whose time is over. All before `oldest` have done so. */
 static uint32_t s_time_out (sim_t *sim, uint32_t oldest)
 {
-    const waiting_sessions_t *self = sim->waiting_sessions;
+    const waiting_sessions_t *self = s_self (sim);
     for (; oldest < self->count && sim->now_us >= self->clients[oldest].sent_us + CLIENT_TIMEOUT_US;
          oldest++)
         if (self->clients[oldest].open)
@@ -221,7 +226,7 @@ static uint32_t s_time_out (sim_t *sim, uint32_t oldest)
 
 static void s_play_burst (sim_t *sim, uint32_t capacity)
 {
-    waiting_sessions_t *self = sim->waiting_sessions;
+    waiting_sessions_t *self = s_self (sim);
     assert (capacity > 0);
     uint32_t oldest = self->count;
     uint64_t began_us = sim->now_us;
@@ -246,7 +251,8 @@ static void s_play_burst (sim_t *sim, uint32_t capacity)
 
 static void s_play (sim_t *sim)
 {
-    waiting_sessions_t *self = sim->waiting_sessions = memory_new (1, sizeof *self);
+    waiting_sessions_t *self = memory_new (1, sizeof *self);
+    scene_set_state (sim, self);
     rng_seed (&self->rng, sim->plan.seed ^ 0x77616974);
     self->keys = STALLS_COUNT * VISITORS_COUNT;
     const char *options = sim->plan.seed % 2 ? "--sessions php=*" : "--sessions php=* --users";
@@ -260,7 +266,7 @@ static void s_play (sim_t *sim)
         s_play_burst (sim, capacity);
     gateways_stop (sim);
     free (self);
-    sim->waiting_sessions = NULL;
+    scene_set_state (sim, NULL);
 }
 
 bool waiting_sessions_direct (scenario_t *plan)

@@ -15,7 +15,7 @@ static const char *const s_moments[PHASE_COUNT] = {"before the failure", "during
 
 static const experience_t *s_experience (const trial_t *trial, bool read, phase_t phase)
 {
-    return read ? &trial->users.reads[phase] : &trial->users.writes[phase];
+    return read ? &trial->users->reads[phase] : &trial->users->writes[phase];
 }
 
 static uint64_t s_failed (const experience_t *experience)
@@ -166,9 +166,9 @@ static void s_print_notes (const trial_t *trial)
     quorum_rule_t rule = quorum_rule_at (settings, trial->replicas ? trial->replicas : settings->n);
     uint64_t unavailable = 0, conflicts = 0;
     for (phase_t phase = PHASE_BEFORE; phase < PHASE_COUNT; phase++) {
-        unavailable += trial->users.reads[phase].outcomes[STATUS_UNAVAILABLE] +
-                       trial->users.writes[phase].outcomes[STATUS_UNAVAILABLE];
-        conflicts += trial->users.reads[phase].conflicts;
+        unavailable += trial->users->reads[phase].outcomes[STATUS_UNAVAILABLE] +
+                       trial->users->writes[phase].outcomes[STATUS_UNAVAILABLE];
+        conflicts += trial->users->reads[phase].conflicts;
     }
     putchar ('\n');
     if (unavailable > 0)
