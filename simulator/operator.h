@@ -41,7 +41,8 @@ void operator_act (sim_t *sim, uint32_t reconfig, uint64_t generation);
 void operator_receive (sim_t *sim, uint32_t attempt, status_t status);
 /*  For scripts: starts the next node that is to join. Returns false if there is none. */
 bool operator_join (sim_t *sim, operator_command_t *command);
-/*  For scripts: returns the usual request of the command, and sets `to` to the node that gets it. */
+/*  For scripts: returns the usual request of the command, and sets `to` to the node that gets
+ *  it. */
 request_spec_t operator_describe (sim_t *sim, const operator_command_t *command, const node_t **to);
 /*  For scripts: sends the usual request of the command. */
 void operator_send (sim_t *sim, operator_command_t *command);

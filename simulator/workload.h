@@ -1,4 +1,5 @@
-/*  workload.h - how a story plugs into a run. A *workload* is a table of functions with its own state.
+/*  workload.h - how a story plugs into a run. A *workload* is a table of functions with its own
+ *  state.
  *
  *  A plan lists its workloads (scenario_add). Others are added while the run goes on, as the
  *  gateways are. A workload stays in the run until its end, so that late replies find their owner.

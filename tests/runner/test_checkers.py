@@ -104,7 +104,7 @@ class Checkers(harness.Case):
 
     def test_quick_fails_for_a_source_without_tests(self):
         for name in (REDIS + "/on_strings.c", "client/python/cartwheel/ring.py", "client/node/link.js", "tools/setup",
-                     "tools/gateways/web/page/ring.js", "simulator/checkers/lags.h"):
+                     "tools/gateways/web/page/ring.js", "simulator/checkers/stages.h"):
             self.assertIn(name + " has no tests", self.quick(1, "store/store.c " + name))
 
     def test_quick_ends_at_a_failed_unit_test_of_the_folder(self):

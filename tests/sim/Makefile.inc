@@ -1,12 +1,14 @@
 ##  Makefile.inc - the simulator as a program, and the mistakes that it has to find
 
+# The stories, and all that they add to simulator/.
+check_LIBRARIES += libstories.a
+libstories_a_SOURCES =
+
 # It runs the code of the Redis gateway too.
 if GATEWAYS
 test_programs += %D%/sim
 endif
 %C%_sim_SOURCES = \
-	%D%/gateway_machine.c %D%/gateway_machine.h \
-	%D%/gateway_process.c %D%/gateway_process.h \
 	%D%/main.c \
 	%D%/runner.c %D%/runner.h \
 	%D%/search.c %D%/search.h
@@ -59,4 +61,7 @@ broken.sim = CC='$(CC) $(DIALECT) $(INSTRUMENT)' WHOLE='$(%C%_sim_OBJECTS) $(fil
 broken.sim.needs = %D%/sim$(EXEEXT)
 .PHONY: search sim
 
+include %D%/checkers/Makefile.inc
+include %D%/gateways/Makefile.inc
 include %D%/stories/Makefile.inc
+include %D%/workloads/Makefile.inc

@@ -1,8 +1,8 @@
 /*  test_checker_class.c - a missed measure ends no run, and a bound on the load cuts no check. */
 #include <criterion/criterion.h>
 
-#include "simulator/story_run.h"
 #include "tests/sim/stories/stories.h"
+#include "tests/sim/stories/story_run.h"
 
 #define OPS_COUNT 100u
 

@@ -2,8 +2,8 @@
 #include <criterion/criterion.h>
 
 #include "simulator/checkers/exemptions.h"
-#include "simulator/story_run.h"
 #include "tests/sim/stories/stories.h"
+#include "tests/sim/stories/story_run.h"
 
 static sim_t *s_new (void)
 {

@@ -4,9 +4,9 @@
 
 #include "tests/sim/stories/shard_draw.h"
 #include "tests/sim/stories/stories.h"
-#include "simulator/counter_clients.h"
-#include "simulator/shop_clients.h"
-#include "simulator/scenario_changes.h"
+#include "tests/sim/workloads/counter_clients.h"
+#include "tests/sim/workloads/scenario_changes.h"
+#include "tests/sim/workloads/shop_clients.h"
 
 #define SEEDS 400u
 

@@ -1,4 +1,4 @@
-/*  test_overload.c - which queues make a node refuse requests. simulator/burst.h has the bursts. */
+/*  test_overload.c - which queues make a node refuse requests. tests/sim/stories/burst.h has the bursts. */
 #include "coordinator_rig.h"
 
 #include "actors/coordinator/load/overload.h"

@@ -6,12 +6,12 @@
 #include <string.h>
 
 #include "actors/gossip/gossip_state.h"
-#include "simulator/random_clients.h"
-#include "simulator/scene.h"
-#include "simulator/sim_node.h"
+#include "scene.h"
 #include "simulator/checkers/membership.h"
 #include "simulator/checkers/one_machine.h"
 #include "simulator/checkers/voting.h"
+#include "simulator/random_clients.h"
+#include "simulator/sim_node.h"
 
 #define NODES_COUNT 3u /* at the end */
 #define MAX_REPLICAS 3u

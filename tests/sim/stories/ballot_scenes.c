@@ -2,13 +2,13 @@
 #include "ballot_scenes.h"
 
 #include "core/key/backdating.h"
-#include "simulator/disk_faults.h"
-#include "simulator/names.h"
-#include "simulator/scene.h"
-#include "simulator/sim_node.h"
+#include "scene.h"
 #include "simulator/checkers/inventory.h"
 #include "simulator/checkers/membership.h"
-#include "simulator/scenario_changes.h"
+#include "simulator/disk_faults.h"
+#include "simulator/names.h"
+#include "simulator/sim_node.h"
+#include "tests/sim/workloads/scenario_changes.h"
 
 #define DOWN_S 10u      /* Gossip has found a node down, or up again, after this time. */
 #define LARGE_BYTES 24u /* Each state with a value is large then. */

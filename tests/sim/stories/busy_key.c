@@ -6,11 +6,11 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "simulator/gateways.h"
 #include "messages/memory.h"
+#include "scene.h"
 #include "simulator/names.h"
-#include "simulator/scene.h"
-#include "simulator/checkers/one_redis.h"
+#include "tests/sim/checkers/one_redis.h"
+#include "tests/sim/gateways/gateways.h"
 
 #define MS_US UINT64_C (1000)
 #define SECOND_US UINT64_C (1000000)

@@ -1,13 +1,13 @@
 /*  count_scenes.c - see count_scenes.h. */
 #include "count_scenes.h"
 
+#include "scene.h"
+#include "simulator/checkers/inventory.h"
 #include "simulator/disk_faults.h"
 #include "simulator/names.h"
 #include "simulator/network.h"
-#include "simulator/scene.h"
 #include "simulator/sim_node.h"
-#include "simulator/checkers/inventory.h"
-#include "simulator/scenario_changes.h"
+#include "tests/sim/workloads/scenario_changes.h"
 
 #define DOWN_S 10u      /* Gossip has found a node down, or up again, after this time. */
 #define TIDY_S 300u     /* A purge or a fold has ended by then. */

@@ -4,12 +4,12 @@
 #include <string.h>
 
 #include "actors/replica/replica_state.h"
-#include "simulator/gateway_link.h"
-#include "simulator/gateways.h"
+#include "scene.h"
 #include "simulator/names.h"
 #include "simulator/network.h"
-#include "simulator/scene.h"
 #include "simulator/sick_node.h"
+#include "tests/sim/gateways/gateway_link.h"
+#include "tests/sim/gateways/gateways.h"
 
 #define NODES_COUNT 3u
 #define TIMEOUT_US 3000000u /* a gateway's default */

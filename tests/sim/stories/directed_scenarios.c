@@ -2,9 +2,9 @@
 #include "directed_scenarios.h"
 
 #include <string.h>
-#include "simulator/counter_clients.h"
-#include "simulator/shop_clients.h"
-#include "simulator/scenario_changes.h"
+#include "tests/sim/workloads/counter_clients.h"
+#include "tests/sim/workloads/shop_clients.h"
+#include "tests/sim/workloads/scenario_changes.h"
 
 bool directed_homecoming (scenario_t *self)
 {

@@ -1,13 +1,13 @@
 /*  expiry_scenes.c - see expiry_scenes.h. */
 #include "expiry_scenes.h"
 
+#include "scene.h"
 #include "simulator/checkers/replies.h"
 #include "simulator/clocks.h"
-#include "simulator/scene.h"
 #include "simulator/settle.h"
-#include "simulator/shop_history.h"
-#include "simulator/shop_clients.h"
-#include "simulator/scenario_changes.h"
+#include "tests/sim/checkers/shop_history.h"
+#include "tests/sim/workloads/scenario_changes.h"
+#include "tests/sim/workloads/shop_clients.h"
 
 #define NOTICED_S 10u /* Gossip has noticed a cut, its end, or another time after so long. */
 #define LIFE_S 60u

@@ -3,10 +3,10 @@
 
 #include <string.h>
 
+#include "scene.h"
 #include "simulator/disk_faults.h"
-#include "simulator/scene.h"
 #include "simulator/sim_node.h"
-#include "simulator/scenario_changes.h"
+#include "tests/sim/workloads/scenario_changes.h"
 
 #define DOWN_S 8u    /* Gossip has found a node down after this time. */
 #define SETTLE_S 20u /* A node has got its place, or is known to wait for it. */

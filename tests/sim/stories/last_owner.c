@@ -3,13 +3,13 @@
 
 #include <stdio.h>
 
-#include "core/key/key_expiry.h"
-#include "simulator/gateways.h"
-#include "simulator/names.h"
-#include "simulator/scene.h"
-#include "simulator/sim_node.h"
 #include "available.h"
+#include "core/key/key_expiry.h"
+#include "scene.h"
 #include "simulator/checkers/inventory.h"
+#include "simulator/names.h"
+#include "simulator/sim_node.h"
+#include "tests/sim/gateways/gateways.h"
 
 #define NODES_COUNT 5u
 #define NOTICED_S 12u /* Nodes and gateways have noticed a failure, or its end, after this time. */

@@ -4,11 +4,11 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "simulator/gateways.h"
+#include "scene.h"
 #include "simulator/names.h"
-#include "simulator/scene.h"
 #include "simulator/sim_node.h"
-#include "simulator/checkers/one_redis.h"
+#include "tests/sim/checkers/one_redis.h"
+#include "tests/sim/gateways/gateways.h"
 
 #define NODES_COUNT GATEWAYS_MAX_COUNT /* Each has a gateway beside it. */
 #define COMMANDS_COUNT 25u             /* between two faults */

@@ -1,9 +1,9 @@
 /*  listing_scene.c - see listing_scene.h. */
 #include "listing_scene.h"
 
+#include "scene.h"
 #include "simulator/checkers/inventory.h"
 #include "simulator/names.h"
-#include "simulator/scene.h"
 
 #define NOTICED_S 10u /* Gossip has noticed a cut, or its end, after this time. */
 #define TTL_S 15u     /* It outlasts one such wait, and not two. */

@@ -1,8 +1,8 @@
 /*  logout_scene.c - see logout_scene.h. */
 #include "logout_scene.h"
 
-#include "simulator/gateways.h"
-#include "simulator/scene.h"
+#include "scene.h"
+#include "tests/sim/gateways/gateways.h"
 
 #define RACES_COUNT 30u
 #define HEAD_START_US 12000u /* It is about as long as a decided write takes. */

@@ -3,11 +3,11 @@
 
 #include <stdio.h>
 
-#include "simulator/clocks.h"
-#include "simulator/scene.h"
+#include "scene.h"
 #include "shard_draw.h"
 #include "simulator/checkers/one_machine.h"
-#include "simulator/scenario_changes.h"
+#include "simulator/clocks.h"
+#include "tests/sim/workloads/scenario_changes.h"
 
 #define REPLICAS 3u
 #define NODES_COUNT 8u

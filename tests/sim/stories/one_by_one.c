@@ -7,11 +7,11 @@
 #include <string.h>
 
 #include "plain_key.h"
+#include "scene.h"
 #include "simulator/checkers/inventory.h"
-#include "simulator/gateways.h"
 #include "simulator/network.h"
-#include "simulator/scene.h"
 #include "simulator/sim_node.h"
+#include "tests/sim/gateways/gateways.h"
 
 #define KEYS_COUNT 16u
 #define LONG_TTL_S 100000u

@@ -1,8 +1,8 @@
 /*  purge_backlog.c - see purge_backlog.h. */
 #include "purge_backlog.h"
 
+#include "scene.h"
 #include "simulator/names.h"
-#include "simulator/scene.h"
 #include "store/record.h"
 
 #define SECOND_US 1000000u

@@ -2,16 +2,16 @@
 #include "purge_scenes.h"
 
 #include "actors/replica/replica_state.h"
-#include "simulator/clocks.h"
 #include "core/key/delete_grace.h"
 #include "core/key/key_expiry.h"
+#include "scene.h"
+#include "simulator/checkers/inventory.h"
+#include "simulator/clocks.h"
 #include "simulator/disk_faults.h"
 #include "simulator/names.h"
 #include "simulator/network.h"
-#include "simulator/scene.h"
 #include "simulator/sim_node.h"
-#include "simulator/checkers/inventory.h"
-#include "simulator/scenario_changes.h"
+#include "tests/sim/workloads/scenario_changes.h"
 
 #define PASS_S 20u                                       /* longer than a pass of the search */
 #define PURGE_S (LIMIT_PURGE_AGE_MS / 1000 + 2 * PASS_S) /* A purge has ended by then. */

@@ -2,9 +2,9 @@
 #include "read_scenes.h"
 
 #include "actors/replica/replica_state.h"
-#include "simulator/names.h"
-#include "simulator/scene.h"
+#include "scene.h"
 #include "simulator/checkers/inventory.h"
+#include "simulator/names.h"
 
 #define DOWN_S 10u      /* Gossip has found a node down, or up again, after this time. */
 #define LARGE_BYTES 24u /* Each state with a field is large then. */

@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "client/dispatch/prior_read.h"
-#include "simulator/gateways.h"
-#include "simulator/scene.h"
-#include "simulator/checkers/redis_model.h"
+#include "scene.h"
+#include "tests/sim/checkers/redis_model.h"
+#include "tests/sim/gateways/gateways.h"
 
 #define NOTICED_S 12u /* Nodes and gateways have noticed a cut, or its end, after this time. */
 #define REPLY_S 40u

@@ -1,10 +1,10 @@
 /*  resize_scenarios.c - see resize_scenarios.h. */
 #include "resize_scenarios.h"
 
-#include "simulator/counter_clients.h"
-#include "simulator/region_operator.h"
-#include "simulator/shop_clients.h"
-#include "simulator/scenario_changes.h"
+#include "tests/sim/workloads/counter_clients.h"
+#include "tests/sim/workloads/region_operator.h"
+#include "tests/sim/workloads/scenario_changes.h"
+#include "tests/sim/workloads/shop_clients.h"
 
 /*  In every other run with faults, replicas miss many writes, and few of those are replaced. */
 static void s_draw_gaps (scenario_t *self, rng_t *rng)

@@ -3,13 +3,13 @@
 
 #include <stdio.h>
 
+#include "scene.h"
+#include "simulator/checkers/remote_links.h"
 #include "simulator/faults.h"
-#include "simulator/gateways.h"
 #include "simulator/names.h"
 #include "simulator/network.h"
-#include "simulator/scene.h"
 #include "simulator/sim_node.h"
-#include "simulator/checkers/remote_links.h"
+#include "tests/sim/gateways/gateways.h"
 
 #define NOTICED_S 12u /* Nodes and gateways have noticed a failure, or its end, after this time. */
 #define AWAY_US 40000000u /* The writes without the owners take less. */

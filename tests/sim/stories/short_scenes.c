@@ -1,9 +1,9 @@
 /*  short_scenes.c - see short_scenes.h. */
 #include "short_scenes.h"
 
-#include "simulator/clocks.h"
 #include "core/wall_clocks.h"
-#include "simulator/scene.h"
+#include "scene.h"
+#include "simulator/clocks.h"
 #include "simulator/sim_node.h"
 
 #define QUIET_S 12u /* After this time, no node counts as down or late, and no key as contested. */

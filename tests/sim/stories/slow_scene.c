@@ -1,9 +1,9 @@
 /*  slow_scene.c - see slow_scene.h. */
 #include "slow_scene.h"
 
-#include "simulator/scene.h"
-#include "simulator/settle.h"
+#include "scene.h"
 #include "shard_draw.h"
+#include "simulator/settle.h"
 #include "simulator/sick_node.h"
 
 #define SECOND_US UINT64_C (1000000)

@@ -1,10 +1,10 @@
 /*  tidy_scenes.c - see tidy_scenes.h. */
 #include "tidy_scenes.h"
 
+#include "scene.h"
+#include "simulator/checkers/inventory.h"
 #include "simulator/names.h"
 #include "simulator/network.h"
-#include "simulator/scene.h"
-#include "simulator/checkers/inventory.h"
 
 #define PASS_S 20u /* longer than a pass of the search */
 #define LATE_S 27u /* A frame is so late, and still younger than LIMIT_MESSAGE_AGE_MS. */

@@ -1,8 +1,8 @@
 /*  twin_scenes.c - see twin_scenes.h. */
 #include "twin_scenes.h"
 
+#include "scene.h"
 #include "simulator/network.h"
-#include "simulator/scene.h"
 
 #define DOWN_S 10u /* Gossip has found a node down, or up again, after this time. */
 

@@ -4,13 +4,13 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "simulator/gateways.h"
-#include "simulator/network.h"
-#include "simulator/scene.h"
-#include "simulator/sim_node.h"
-#include "simulator/checkers/foundings.h"
-#include "simulator/wrong_folders.h"
+#include "scene.h"
 #include "simulator/checkers/hooks.h"
+#include "simulator/network.h"
+#include "simulator/sim_node.h"
+#include "tests/sim/checkers/foundings.h"
+#include "tests/sim/gateways/gateways.h"
+#include "wrong_folders.h"
 
 #define PRODUCTION_COUNT 3u
 #define STAGING 3u   /* the index of its first node */

@@ -1,7 +1,7 @@
 /*  unseen_scenes.c - see unseen_scenes.h. */
 #include "unseen_scenes.h"
 
-#include "simulator/scene.h"
+#include "scene.h"
 
 #define DOWN_S 10u /* Gossip has found a node down, or up again, after this time. */
 

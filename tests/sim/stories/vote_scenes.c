@@ -4,13 +4,13 @@
 #include <stdio.h>
 
 #include "actors/coordinator/load/paths.h"
+#include "scene.h"
+#include "simulator/checkers/exemptions.h"
 #include "simulator/disk_faults.h"
 #include "simulator/faults.h"
 #include "simulator/network.h"
-#include "simulator/scene.h"
 #include "simulator/sim_node.h"
-#include "simulator/checkers/exemptions.h"
-#include "simulator/scenario_changes.h"
+#include "tests/sim/workloads/scenario_changes.h"
 
 #define DOWN_S 10u        /* Gossip has found a node down, or up again, after this time. */
 #define FORGETS_COUNT 40u /* more than the revisions that a key keeps */

@@ -6,10 +6,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "simulator/gateways.h"
 #include "messages/memory.h"
+#include "scene.h"
 #include "simulator/names.h"
-#include "simulator/scene.h"
+#include "tests/sim/gateways/gateways.h"
 
 #define SECOND_US UINT64_C (1000000)
 #define TICK_US UINT64_C (100000)
