@@ -30,6 +30,8 @@ char *print_word (bytes_t run);
 char *print_ascii (bytes_t run, bool exact);
 /*  As printf into a string that the caller frees. */
 char *print_format (const char *format, ...) __attribute__ ((format (printf, 1, 2)));
+/*  As printf to the end of `*text`, which is from the heap, and is replaced by a longer string. */
+void print_append (char **text, const char *format, ...) __attribute__ ((format (printf, 2, 3)));
 /*  "1 key", "2 keys"; the caller frees it. */
 char *print_count (uint64_t count, const char *what);
 /*  Formats a size in the largest unit that fits. The caller frees the string. */

@@ -71,3 +71,14 @@ Test (print, aligns_a_table)
                              "é           5\n"
                              "longer  12345\n");
 }
+
+Test (print, appends_to_a_text_even_a_part_of_itself)
+{
+    char *text = memory_string ("");
+    print_append (&text, "%s", "");
+    cr_assert_str_eq (text, "");
+    print_append (&text, "node%d", 1);
+    print_append (&text, ", %s", text);
+    cr_assert_str_eq (text, "node1, node1");
+    free (text);
+}
