@@ -4,6 +4,7 @@ libtools_a_SOURCES += \
 	%D%/archive.c %D%/archive.h \
 	%D%/atomic_file.c %D%/atomic_file.h \
 	%D%/base64.c %D%/base64.h \
+	%D%/cleanup.h \
 	%D%/descriptors.c %D%/descriptors.h \
 	%D%/host_address.c %D%/host_address.h \
 	%D%/init_process.c %D%/init_process.h \
