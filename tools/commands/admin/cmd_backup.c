@@ -4,25 +4,23 @@
  *  reports the outcome.
  */
 #include <stdio.h>
-#include <stdlib.h>
 #include <unistd.h>
 
 #include "tools/cli/command.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 /*  Resolves a relative path against this program's working folder, which is not the node's. */
 static char *s_absolute (const char *folder)
 {
-    char *here = *folder == '/' ? NULL : getcwd (NULL, 0);
-    char *path = here ? print_format ("%s/%s", here, folder) : print_format ("%s", folder);
-    free (here);
-    return path;
+    AUTO_FREE char *here = *folder == '/' ? NULL : getcwd (NULL, 0);
+    return here ? print_format ("%s/%s", here, folder) : print_format ("%s", folder);
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    char *folder = s_absolute (options->arguments[0]);
-    cw_reply_t reply = {0};
+    AUTO_FREE char *folder = s_absolute (options->arguments[0]);
+    AUTO (cw_reply_clear) cw_reply_t reply = {0};
     cw_status_t status = cw_backup (client, folder, &reply);
     if (status == CW_TIMEOUT)
         command_say ("waiting for the node to finish the backup");
@@ -30,19 +28,15 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         status = cw_backup (client, folder, &reply);
     backup_reply_t copied;
     command_exit_t result = command_decode (client, status, &reply, &backup_reply_schema, &copied);
-    if (result == COMMAND_DONE) {
-        char *size = print_bytes (copied.bytes), *word = print_word (bytes_text (folder));
-        fprintf (options->json ? stderr : stdout,
-                 "%s are in %s on the node's machine; to check the backup, run `cartwheeld "
-                 "--verify %s` there\n",
-                 size, word, word);
-        free (word);
-        free (size);
-        codec_clear (&backup_reply_schema, &copied);
-    }
-    cw_reply_clear (&reply);
-    free (folder);
-    return result;
+    if (result != COMMAND_DONE)
+        return result;
+    AUTO_FREE char *size = print_bytes (copied.bytes), *word = print_word (bytes_text (folder));
+    fprintf (options->json ? stderr : stdout,
+             "%s are in %s on the node's machine; to check the backup, run `cartwheeld "
+             "--verify %s` there\n",
+             size, word, word);
+    codec_clear (&backup_reply_schema, &copied);
+    return COMMAND_DONE;
 }
 
 const command_t command_backup = {

@@ -4,9 +4,9 @@
  */
 #include <poll.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "each_shard.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/common/progress_bar.h"
 
@@ -36,7 +36,7 @@ static cw_status_t s_watch (answer_t *answer, cw_client_t *client, const char *o
 
 static command_exit_t s_compact_one (const options_t *options, cw_client_t *client)
 {
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     command_exit_t result = command_ask (&answer, client, "compact", NULL);
     if (result != COMMAND_DONE)
         return result;
@@ -49,22 +49,19 @@ static command_exit_t s_compact_one (const options_t *options, cw_client_t *clie
             command_say ("the node restarted during the compaction; see its log");
         return result;
     }
-    char *before = print_bytes (answer.compact.before), *after = print_bytes (answer.compact.bytes);
-    char *note = print_text (answer.compact.note, false);
+    AUTO_FREE char *before = print_bytes (answer.compact.before),
+                   *after = print_bytes (answer.compact.bytes);
+    AUTO_FREE char *note = print_text (answer.compact.note, false);
     FILE *out = options->json ? stderr : stdout;
     fprintf (out, "the node's databases take %s; before, they took %s\n", after, before);
     if (*note)
         fprintf (out, "%s\n", note);
-    free (note);
-    free (before);
-    free (after);
-    answer_clear (&answer);
     return COMMAND_DONE;
 }
 
 static command_exit_t s_scrub_one (const options_t *options, cw_client_t *client)
 {
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     const scrub_reply_t *scrub = &answer.scrub;
     command_exit_t result = command_ask (&answer, client, "scrub", NULL);
     if (result != COMMAND_DONE)
@@ -77,15 +74,13 @@ static command_exit_t s_scrub_one (const options_t *options, cw_client_t *client
         command_say ("the node may have found damage; see its log");
         return COMMAND_REFUSED;
     }
-    char *size = print_bytes (scrub->bytes), *pages = print_count (scrub->mended, "damaged page");
+    AUTO_FREE char *size = print_bytes (scrub->bytes),
+                   *pages = print_count (scrub->mended, "damaged page");
     FILE *out = options->json ? stderr : stdout;
     if (scrub->mended == 0)
         fprintf (out, "the node has read %s, and found no damage\n", size);
     else
         fprintf (out, "the node has read %s, and mended %s; check its disk\n", size, pages);
-    free (size);
-    free (pages);
-    answer_clear (&answer);
     return COMMAND_DONE;
 }
 

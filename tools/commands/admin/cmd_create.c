@@ -6,6 +6,7 @@
 #include "client/clock.h"
 #include "tools/cli/command.h"
 #include "tools/cli/local_secret.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define LISTENS_WITHIN_MS 10000u /* A script may have started the node a moment ago. */
@@ -59,11 +60,10 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     }
     if (status != CW_OK)
         return command_fail (client, status);
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     command_exit_t result = command_ask (&answer, client, "status", NULL);
     if (result == COMMAND_DONE)
         s_print (&answer.status, options->json);
-    answer_clear (&answer);
     return result;
 }
 

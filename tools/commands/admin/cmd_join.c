@@ -1,50 +1,48 @@
 /*  cmd_join.c - `cartwheel join [--merge] [SEED]`: starts a join, and waits for its end. */
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "tools/cli/command.h"
 #include "transfer_wait.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 static void s_print_json (const status_reply_t *condition, const transfer_wait_result_t *followed)
 {
-    char *node = print_text (condition->node, true);
-    char *cluster = print_text (condition->cluster, true);
+    AUTO_FREE char *node = print_text (condition->node, true);
+    AUTO_FREE char *cluster = print_text (condition->cluster, true);
     print_json_line (json_pack ("{s:s,s:s,s:I,s:I,s:f}", "node", node, "cluster", cluster,
                                 "members", (json_int_t) followed->members, "slots",
                                 (json_int_t) followed->slots, "seconds", followed->seconds),
                      stdout, 2);
-    free (node);
-    free (cluster);
 }
 
 /*  Prints the result after all slots have moved. */
 static command_exit_t s_print (const options_t *options, cw_client_t *client,
                                const transfer_wait_result_t *followed)
 {
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     command_exit_t result = command_ask (&answer, client, "status", NULL);
-    if (result == COMMAND_DONE && options->json)
+    if (result != COMMAND_DONE)
+        return result;
+    if (options->json)
         s_print_json (&answer.status, followed);
-    else if (result == COMMAND_DONE) {
+    else {
         print_escaped (stdout, answer.status.node, false);
         fputs (" is a member of ", stdout);
         print_escaped (stdout, answer.status.cluster, false);
         printf (", one of %zu, with %" PRIu64 " slots, after %.1f s\n", followed->members,
                 followed->slots, followed->seconds);
     }
-    answer_clear (&answer);
-    return result;
+    return COMMAND_DONE;
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    cw_reply_t reply = {0};
+    AUTO (cw_reply_clear) cw_reply_t reply = {0};
     const char *seed = options->count ? options->arguments[0] : NULL;
     cw_status_t status = options_given (options, "--merge") ? cw_merge (client, seed, &reply)
                                                             : cw_join (client, seed, &reply);
-    cw_reply_clear (&reply);
     if (status != CW_OK)
         return command_fail (client, status);
     transfer_wait_result_t followed;

@@ -1,7 +1,6 @@
 /*  cmd_leave.c - `cartwheel leave`: tells the node to leave, and waits until it has left. */
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -10,6 +9,7 @@
 #include "tools/cli/command.h"
 #include "tools/cli/node_view.h"
 #include "transfer_progress.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define LEAVE_LOOK_MS 200
@@ -54,37 +54,36 @@ static char *s_explain (const status_reply_t *condition)
 
 static void s_complain (leaving_t *leaving, const status_reply_t *condition)
 {
-    char *line = s_explain (condition);
+    AUTO_FREE char *line = s_explain (condition);
     transfer_progress_say (&leaving->progress, line);
-    free (line);
 }
 
 /*  Polls the node once. */
 static command_exit_t s_look (leaving_t *leaving, cw_client_t *client)
 {
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     cw_status_t status = command_poll (&answer, client, "status", NULL);
-    command_exit_t result = status == CW_OK ? COMMAND_DONE : command_fail (client, status);
+    if (status != CW_OK)
+        return command_fail (client, status);
     /* A node that has left goes on listing itself, and only that row proves the end. */
     const member_status_t *own = node_view_own (&answer.status);
-    if (result == COMMAND_DONE && own == NULL && !leaving->starting)
+    if (own == NULL && !leaving->starting)
         transfer_progress_say (&leaving->progress,
                                "the node has restarted, and has not left yet; waiting for it");
     leaving->starting = own == NULL;
-    if (own != NULL) {
-        leaving->left = bytes_equal (own->state, bytes_text ("left"));
-        leaving->stays = bytes_equal (own->state, bytes_text ("up"));
-        leaving->members = node_view_count_nodes (&answer.status) - 1;
-        if (!leaving->left && !leaving->stays &&
-            transfer_progress_show (&leaving->progress,
-                                    (reading_t){.slots = node_view_sum (&answer.status, own).slots,
-                                                .moving_slots = answer.status.transfers.count,
-                                                .keys = answer.status.keys,
-                                                .ring_version = answer.status.version}))
-            s_complain (leaving, &answer.status);
-    }
-    answer_clear (&answer);
-    return result;
+    if (own == NULL)
+        return COMMAND_DONE;
+    leaving->left = bytes_equal (own->state, bytes_text ("left"));
+    leaving->stays = bytes_equal (own->state, bytes_text ("up"));
+    leaving->members = node_view_count_nodes (&answer.status) - 1;
+    if (!leaving->left && !leaving->stays &&
+        transfer_progress_show (&leaving->progress,
+                                (reading_t){.slots = node_view_sum (&answer.status, own).slots,
+                                            .moving_slots = answer.status.transfers.count,
+                                            .keys = answer.status.keys,
+                                            .ring_version = answer.status.version}))
+        s_complain (leaving, &answer.status);
+    return COMMAND_DONE;
 }
 
 static command_exit_t s_cancel (const options_t *options, cw_client_t *client)
@@ -104,23 +103,22 @@ static command_exit_t s_cancel (const options_t *options, cw_client_t *client)
 /*  A node leaves with all its shards, and the first one leads them. */
 static command_exit_t s_check_shard (cw_client_t *client)
 {
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     cw_status_t status = command_ask_members (&answer, client);
-    command_exit_t result = status == CW_OK ? COMMAND_DONE : command_fail (client, status);
+    if (status != CW_OK)
+        return command_fail (client, status);
+    command_exit_t result = COMMAND_DONE;
     const member_status_t *own = node_view_own (&answer.status);
     for (size_t i = 0; own != NULL && i < answer.status.members.count; i++) {
         const member_status_t *first = &answer.status.members.items[i];
         if (!bytes_equal (first->name, own->shard_of))
             continue;
-        char *name = print_word (first->name), *endpoint = print_word (first->client);
+        AUTO_FREE char *name = print_word (first->name), *endpoint = print_word (first->client);
         command_say ("this is a shard of %s: for the whole node, use --node %s; for fewer shards, "
                      "lower node/shards and restart it",
                      name, endpoint);
-        free (endpoint);
-        free (name);
         result = COMMAND_REFUSED;
     }
-    answer_clear (&answer);
     return result;
 }
 

@@ -3,6 +3,7 @@
 
 #include "actors/runtime/config/config_value.h"
 #include "each_shard.h"
+#include "tools/common/cleanup.h"
 
 static bool s_check_work (const char *work)
 {
@@ -16,9 +17,8 @@ static bool s_check_work (const char *work)
 
 static command_exit_t s_set (const options_t *options, cw_client_t *client, bool run)
 {
-    cw_reply_t reply = {0};
+    AUTO (cw_reply_clear) cw_reply_t reply = {0};
     cw_status_t status = cw_background (client, options->arguments[0], run, &reply);
-    cw_reply_clear (&reply);
     return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
 }
 
@@ -47,9 +47,8 @@ static uint64_t s_read_rate (const char *text)
 
 static command_exit_t s_rate_one (const options_t *options, cw_client_t *client)
 {
-    cw_reply_t reply = {0};
+    AUTO (cw_reply_clear) cw_reply_t reply = {0};
     cw_status_t status = cw_repair_rate (client, s_read_rate (options->arguments[0]), &reply);
-    cw_reply_clear (&reply);
     return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
 }
 

@@ -12,6 +12,7 @@
 #include "tools/cli/vote_report.h"
 #include "messages/memory.h"
 #include "tools/commands/status/outlook.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "plan_region.h"
 #include "replicas_request.h"
@@ -30,6 +31,11 @@ typedef struct {
     size_t count;
     bool has_regions; /* A member may then rightly hold nothing. */
 } loads_t;
+
+static void s_clear_loads (loads_t *self)
+{
+    free (self->items);
+}
 
 static load_t *s_load (loads_t *self, bytes_t name)
 {
@@ -152,17 +158,15 @@ static void s_print_verdict (const plan_reply_t *planned, bool regions, uint32_t
 
 static void s_print_parts (const plan_reply_t *planned, const loads_t *loads, uint32_t partitions)
 {
-    char *bytes = print_bytes (planned->bytes);
+    AUTO_FREE char *bytes = print_bytes (planned->bytes);
     printf ("%" PRIu64 " slots would move, about %s\n", planned->moves, bytes);
-    free (bytes);
     printf ("partitions at risk: %" PRIu64 " below r, %" PRIu64 " below w, %" PRIu64 " lost\n",
             planned->below_r, planned->below_w, planned->lost);
     s_print_verdict (planned, loads->has_regions, partitions);
     s_print_loads (loads);
     if (planned->seconds > 0) {
-        char *time = print_duration (planned->seconds);
+        AUTO_FREE char *time = print_duration (planned->seconds);
         printf ("time: about %s at repair/rate, the speed limit for moving data\n", time);
-        free (time);
     }
     if (planned->warnings.count)
         putchar ('\n');
@@ -175,16 +179,13 @@ static void s_print_parts (const plan_reply_t *planned, const loads_t *loads, ui
 
 static command_exit_t s_print (const plan_reply_t *planned, const status_reply_t *condition)
 {
-    loads_t loads = {.has_regions = condition->regions.count > 1};
-    msgpack_unpacked unpacked;
-    msgpack_unpacked_init (&unpacked);
+    AUTO (s_clear_loads) loads_t loads = {.has_regions = condition->regions.count > 1};
+    AUTO (msgpack_unpacked_destroy) msgpack_unpacked unpacked = {0};
     s_read_now (&loads, condition);
-    bool good = s_read_after (&loads, condition, &unpacked, planned->load) == 0;
-    if (good)
-        s_print_parts (planned, &loads, condition->partitions);
-    free (loads.items);
-    msgpack_unpacked_destroy (&unpacked);
-    return good ? COMMAND_DONE : command_fail_reply ("`load` is not a map of names to slots");
+    if (s_read_after (&loads, condition, &unpacked, planned->load) != 0)
+        return command_fail_reply ("`load` is not a map of names to slots");
+    s_print_parts (planned, &loads, condition->partitions);
+    return COMMAND_DONE;
 }
 
 /*  The value of a repeated option for node `index`: its own, the only one, or NULL. */
@@ -205,28 +206,23 @@ static double s_weight (const char *text)
 static cw_status_t s_join (const options_t *options, cw_client_t *client, size_t names,
                            cw_reply_t *reply)
 {
-    cw_candidate_t *nodes = memory_new (names, sizeof *nodes);
+    AUTO_FREE cw_candidate_t *nodes = memory_new (names, sizeof *nodes);
     for (size_t i = 0; i < names; i++) {
         nodes[i].name = options->arguments[i + 1];
         nodes[i].zone = s_value_for (options, "--zone", i);
         nodes[i].weight = s_weight (s_value_for (options, "--weight", i));
     }
     cw_plan_t plan = {.join = nodes, .join_count = names};
-    cw_status_t status = admin_plan (client, &plan, options_nth (options, "--region", 0),
-                                     options_nth (options, "--machine", 0), reply);
-    free (nodes);
-    return status;
+    return admin_plan (client, &plan, options_nth (options, "--region", 0),
+                       options_nth (options, "--machine", 0), reply);
 }
 
 static cw_status_t s_replicas (const options_t *options, cw_client_t *client, cw_reply_t *reply)
 {
-    request_t request = {0};
+    AUTO (request_clear) request_t request = {0};
     replicas_request_read (&request, options, 1);
     cw_status_t status = replicas_request_admit (client, &request, false);
-    if (status == CW_OK)
-        status = admin_ask (client, "plan", &request, reply);
-    request_clear (&request);
-    return status;
+    return status == CW_OK ? admin_ask (client, "plan", &request, reply) : status;
 }
 
 static cw_status_t s_spread (cw_client_t *client, cw_reply_t *reply)
@@ -239,12 +235,9 @@ static cw_status_t s_spread (cw_client_t *client, cw_reply_t *reply)
 /*  Prints the plan beside the members' current slots. */
 static command_exit_t s_show_beside (const plan_reply_t *planned, cw_client_t *client)
 {
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     command_exit_t result = command_ask (&answer, client, "status", NULL);
-    if (result == COMMAND_DONE)
-        result = s_print (planned, &answer.status);
-    answer_clear (&answer);
-    return result;
+    return result == COMMAND_DONE ? s_print (planned, &answer.status) : result;
 }
 
 static command_exit_t s_show (const options_t *options, cw_client_t *client, cw_status_t status,
@@ -305,7 +298,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     bool leave = !strcmp (change, "leave");
     if (!strcmp (change, "cut"))
         return plan_region_cut (options, client);
-    cw_reply_t reply = {0};
+    AUTO (cw_reply_clear) cw_reply_t reply = {0};
     cw_plan_t plan = {0};
     if (leave)
         plan = (cw_plan_t){.leave = options->arguments + 1, .leave_count = names};
@@ -317,9 +310,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
                          : options_given (options, "--region")
                              ? plan_region_lose (options, client, &reply)
                              : cw_plan (client, &plan, &reply);
-    command_exit_t result = s_show (options, client, status, &reply);
-    cw_reply_clear (&reply);
-    return result;
+    return s_show (options, client, status, &reply);
 }
 
 static const option_t s_options[] = {

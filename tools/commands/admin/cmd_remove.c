@@ -1,24 +1,23 @@
 /*  cmd_remove.c - `cartwheel remove NODE`: removes a dead member, and waits for the rebuild. */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "safety_check.h"
 #include "client/call.h"
 #include "tools/cli/command.h"
 #include "transfer_wait.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 static void s_print (const options_t *options, const transfer_wait_result_t *followed)
 {
     const char *name = options->arguments[0];
     if (options->json) {
-        char *text = print_text (bytes_text (name), true);
+        AUTO_FREE char *text = print_text (bytes_text (name), true);
         json_t *document = json_object ();
         json_object_set_new (document, "removed", json_string (text));
         json_object_set_new (document, "members", json_integer ((json_int_t) followed->members));
         json_object_set_new (document, "seconds", json_real (followed->seconds));
-        free (text);
         print_json_line (document, stdout, 2);
         return;
     }
@@ -33,9 +32,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     command_exit_t result = safety_check_confirm (options, client, options->arguments[0], &loses);
     if (result != COMMAND_DONE)
         return result;
-    cw_reply_t reply = {0};
+    AUTO (cw_reply_clear) cw_reply_t reply = {0};
     cw_status_t status = safety_check_remove (client, options->arguments[0], loses, &reply);
-    cw_reply_clear (&reply);
     if (status != CW_OK) {
         result = command_fail (client, status);
         if (call_reason (client) == REASON_NO_SUCH_MEMBER)

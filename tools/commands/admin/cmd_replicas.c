@@ -1,10 +1,10 @@
 /*  cmd_replicas.c - `cartwheel replicas`: shows n, or changes it and waits for the copies. */
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "client/answer.h"
 #include "tools/cli/broadcast.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/commands/status/catch_up.h"
 #include "replicas_request.h"
@@ -14,7 +14,8 @@
 /*  Adds `regions`, and the names of those that vote on conditional writes. */
 static void s_add_regions (json_t *json, const status_reply_t *status)
 {
-    json_t *regions = json_array (), *voters = json_array ();
+    json_t *regions = json_array ();
+    json_auto_t *voters = json_array ();
     for (size_t i = 0; i < status->regions.count; i++) {
         const region_status_t *region = &status->regions.items[i];
         json_array_append_new (
@@ -26,7 +27,6 @@ static void s_add_regions (json_t *json, const status_reply_t *status)
     json_object_set_new (json, "regions", regions);
     if (HAS (region_status, status->regions.items, votes))
         json_object_set (json, "voters", voters);
-    json_decref (voters);
 }
 
 static bool s_only_shows (const options_t *options)
@@ -37,12 +37,10 @@ static bool s_only_shows (const options_t *options)
 /*  After a change the members are not asked, because some have yet to learn that it has ended. */
 static char *s_summary (const options_t *options, const status_reply_t *status)
 {
-    replies_t replies = {0};
+    AUTO (replies_clear) replies_t replies = {0};
     if (s_only_shows (options) && catch_up_needs_members (status))
         replies = broadcast_status (options, status, BROADCAST_BRIEF_MS);
-    char *summary = catch_up_summary (status, &replies);
-    replies_clear (&replies);
-    return summary;
+    return catch_up_summary (status, &replies);
 }
 
 static void s_print (const options_t *options, const status_reply_t *status)
@@ -57,7 +55,7 @@ static void s_print (const options_t *options, const status_reply_t *status)
         print_json_line (json, stdout, 2);
         return;
     }
-    char *summary = s_summary (options, status);
+    AUTO_FREE char *summary = s_summary (options, status);
     for (size_t i = 0; i < status->regions.count; i++) {
         print_escaped (stdout, status->regions.items[i].name, false);
         printf ("=%" PRIu32 "%s", status->regions.items[i].n,
@@ -66,16 +64,14 @@ static void s_print (const options_t *options, const status_reply_t *status)
     printf ("n = %" PRIu32 ", r = %" PRIu32 ", w = %" PRIu32, status->n, status->r, status->w);
     health_note_replicas (stdout, status);
     printf ("\n%s\n", summary);
-    free (summary);
 }
 
 static command_exit_t s_show (const options_t *options, cw_client_t *client)
 {
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     command_exit_t result = command_ask (&answer, client, "status", NULL);
     if (result == COMMAND_DONE)
         s_print (options, &answer.status);
-    answer_clear (&answer);
     return result;
 }
 
@@ -101,10 +97,9 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     if (s_only_shows (options))
         return s_show (options, client);
-    request_t request = {0};
+    AUTO (request_clear) request_t request = {0};
     replicas_request_read (&request, options, 0);
     command_exit_t result = s_change (options, client, &request);
-    request_clear (&request);
     if (result == COMMAND_LATE)
         command_say ("the change may go on without this command; repeat it to see the progress");
     return result == COMMAND_DONE ? s_show (options, client) : result;

@@ -2,7 +2,6 @@
  *  core/secret_change.h has the steps of `finish`.
  */
 #include <poll.h>
-#include <stdlib.h>
 
 #include "client/call.h"
 #include "client/clock.h"
@@ -11,6 +10,7 @@
 #include "tools/cli/command.h"
 #include "tools/cli/connect.h"
 #include "tools/cli/local_secret.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 /*  Sends the op to one member, with the action unless that is NULL. Unless `spare` is 0, the port
@@ -20,11 +20,13 @@ static command_exit_t s_ask (const options_t *options, bytes_t cluster_id,
                              const char *action, answer_t *answer, bool polls)
 {
     request_t request = {0};
+    AUTO_FREE char *endpoint = print_text (member->client, false);
     options_t one = *options;
-    one.endpoints = print_text (member->client, false);
+    one.endpoints = endpoint;
     one.spare = spare;
     if (action)
         GIVE_ADMIN (&request, action, bytes_text (action));
+    AUTO (cw_destroy)
     cw_client_t *client = connect_member (&one, one.endpoints, one.server_keys, one.timeout_ms);
     cluster_check_expect (client, cluster_id);
     cw_status_t status =
@@ -41,8 +43,6 @@ static command_exit_t s_ask (const options_t *options, bytes_t cluster_id,
             "the change has stopped at %.*s. Each member must be running, have had "
             "SIGHUP with both lines, and have the same security/spare; then run this again",
             (int) member->name.size, member->name.data);
-    cw_destroy (&client);
-    free (one.endpoints);
     return result;
 }
 
@@ -51,7 +51,7 @@ static command_exit_t s_await (const options_t *options, bytes_t cluster_id,
                                const member_status_t *member, uint16_t spare, uint64_t wait_ms)
 {
     for (uint64_t until_ms = clock_now_ms () + wait_ms;;) {
-        answer_t answer = {.status = {.has = 0}};
+        AUTO (answer_clear) answer_t answer = {.status = {.has = 0}};
         poll (NULL, 0, wait_ms > 0 ? SECRET_CHANGE_RECONNECT_MS : 0);
         command_exit_t result =
             s_ask (options, cluster_id, member, spare, "status", NULL, &answer, wait_ms > 0);
@@ -62,7 +62,6 @@ static command_exit_t s_await (const options_t *options, bytes_t cluster_id,
             command_say ("%.*s answers at the address of %.*s; give each member its own "
                          "advertise/client, then run this again",
                          (int) name.size, name.data, (int) member->name.size, member->name.data);
-            answer_clear (&answer);
             return COMMAND_REFUSED;
         }
         const member_status_t *away = secret_change_find_absent (&answer.status);
@@ -75,7 +74,6 @@ static command_exit_t s_await (const options_t *options, bytes_t cluster_id,
                          "never return; then run this again",
                          (int) member->name.size, member->name.data, (int) away->name.size,
                          away->name.data);
-        answer_clear (&answer);
         if (whole || late)
             return whole ? COMMAND_DONE : COMMAND_REFUSED;
     }
@@ -116,7 +114,7 @@ static void s_name_locked_out (const user_status_list_t *users, json_t *names)
 
 static command_exit_t s_finish (const options_t *options, cw_client_t *client)
 {
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     command_exit_t result = command_ask (&answer, client, "status", NULL);
     const status_reply_t *status = &answer.status;
     if (result == COMMAND_DONE && (status->secret.size == 0 || status->members.count == 0)) {
@@ -124,8 +122,8 @@ static command_exit_t s_finish (const options_t *options, cw_client_t *client)
                      "two lines, and SIGHUP (see security.md)");
         result = COMMAND_REFUSED;
     }
-    answer_t users = {.user = {.has = 0}};
-    json_t *names = json_array ();
+    AUTO (answer_clear) answer_t users = {0};
+    json_auto_t *names = json_array ();
     if (result == COMMAND_DONE)
         result = s_ask (options, status->cluster_id, &status->members.items[0], status->spare,
                         "user", "list", &users, false);
@@ -136,8 +134,6 @@ static command_exit_t s_finish (const options_t *options, cw_client_t *client)
     for (size_t i = 0;
          result == COMMAND_DONE && secret_change_step (i, status->members.count, force, &step); i++)
         result = s_step (options, status, &step);
-    answer_clear (&users);
-    answer_clear (&answer);
     if (options->json)
         print_json_line (
             json_pack ("{s:b,s:O}", "done", result == COMMAND_DONE, "locked_out", names), stdout,
@@ -145,7 +141,6 @@ static command_exit_t s_finish (const options_t *options, cw_client_t *client)
     else if (result == COMMAND_DONE)
         puts ("All members use the new secret. Where its file has two lines, delete the first, and "
               "send SIGHUP.");
-    json_decref (names);
     return result;
 }
 

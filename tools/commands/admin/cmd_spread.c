@@ -6,6 +6,7 @@
 #include "tools/cli/command.h"
 #include "tools/cli/node_view.h"
 #include "transfer_wait.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 static command_exit_t s_begin (const options_t *options, cw_client_t *client)
@@ -19,7 +20,7 @@ static command_exit_t s_begin (const options_t *options, cw_client_t *client)
 
 static command_exit_t s_show (const options_t *options, cw_client_t *client)
 {
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     command_exit_t result = command_ask (&answer, client, "status", NULL);
     if (result != COMMAND_DONE)
         return result;
@@ -36,7 +37,6 @@ static command_exit_t s_show (const options_t *options, cw_client_t *client)
                      " partitions keep several replicas on one machine, because "
                      "zones come first; give the nodes of a machine one zone",
                      answer.status.machines.crowded);
-    answer_clear (&answer);
     return COMMAND_DONE;
 }
 

@@ -5,6 +5,7 @@
 
 #include "client/call.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/cli/region_report.h"
 #include "tools/cli/broadcast.h"
@@ -33,21 +34,20 @@ static cw_status_t s_look (const options_t *options, cw_client_t *client, answer
 
 cw_status_t plan_region_lose (const options_t *options, cw_client_t *client, cw_reply_t *reply)
 {
-    answer_t view;
+    AUTO (answer_clear) answer_t view = {0};
     cw_status_t status = s_look (options, client, &view);
-    char **names = memory_new (view.status.members.count + options->count, sizeof *names);
+    if (status != CW_OK)
+        return status;
+    AUTO_FREE char **names = memory_new (view.status.members.count + options->count, sizeof *names);
     cw_plan_t plan = {.lose = (const char *const *) names};
     for (size_t i = 1; i < options->count; i++)
         names[plan.lose_count++] = memory_string (options->arguments[i]);
     for (size_t i = 0; i < view.status.members.count; i++)
         if (s_is_named (options, view.status.members.items[i].region))
             names[plan.lose_count++] = print_text (view.status.members.items[i].name, false);
-    answer_clear (&view);
-    if (status == CW_OK)
-        status = cw_plan (client, &plan, reply);
+    status = cw_plan (client, &plan, reply);
     for (size_t i = 0; i < plan.lose_count; i++)
         free (names[i]);
-    free (names);
     return status;
 }
 
@@ -103,15 +103,15 @@ static json_t *s_decides (const options_t *options, const status_reply_t *view,
 
 static void s_print_cut (const options_t *options, const status_reply_t *view)
 {
-    replies_t replies = broadcast (options, view, "status");
-    json_t *regions = json_array ();
+    AUTO (replies_clear) replies_t replies = broadcast (options, view, "status");
+    json_auto_t *regions = json_array ();
     size_t copies = 0;
     for (size_t i = 0; i < view->regions.count; i++) {
         const region_status_t *region = &view->regions.items[i];
         bool parted = s_is_parted (options, view, region), empty = parted && region->n == 0;
         json_t *serves = empty ? json_false () : s_serves (view, region, &replies);
         json_t *decides = s_decides (options, view, region);
-        char *name = print_text (region->name, false);
+        AUTO_FREE char *name = print_text (region->name, false);
         copies += parted && !empty;
         json_array_append_new (regions, json_pack ("{s:s,s:o,s:o}", "name", name, "serves", serves,
                                                    "decides", decides));
@@ -125,7 +125,6 @@ static void s_print_cut (const options_t *options, const status_reply_t *view)
                     json_is_true (decides)    ? "; conditional writes (locks) continue"
                     : json_is_false (decides) ? "; conditional writes (locks) stop"
                                               : "");
-        free (name);
     }
     if (options->json)
         print_json_line (json_pack ("{s:O,s:b}", "regions", regions, "each", copies == 0), stdout,
@@ -133,16 +132,14 @@ static void s_print_cut (const options_t *options, const status_reply_t *view)
     else if (copies > 0)
         puts ("\nRequests with quorum `each` would fail. No data would move or be lost.\nThe "
               "regions would exchange their writes after the cut.");
-    json_decref (regions);
-    replies_clear (&replies);
 }
 
 command_exit_t plan_region_cut (const options_t *options, cw_client_t *client)
 {
-    answer_t view;
+    AUTO (answer_clear) answer_t view = {0};
     cw_status_t status = s_look (options, client, &view);
-    if (status == CW_OK)
-        s_print_cut (options, &view.status);
-    answer_clear (&view);
-    return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
+    if (status != CW_OK)
+        return command_fail (client, status);
+    s_print_cut (options, &view.status);
+    return COMMAND_DONE;
 }

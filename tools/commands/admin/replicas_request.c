@@ -9,6 +9,7 @@
 #include "core/region.h"
 #include "messages/memory.h"
 #include "tools/cli/region_report.h"
+#include "tools/common/cleanup.h"
 
 #define LOOK_MS 200
 /*  A region whose nodes have just started looks unreachable, so the check is repeated. */
@@ -64,10 +65,8 @@ const char *replicas_request_read (request_t *self, const options_t *options, si
 
 const char *replicas_request_check (const options_t *options, size_t first)
 {
-    request_t request = {0};
-    const char *wrong = replicas_request_read (&request, options, first);
-    request_clear (&request);
-    return wrong;
+    AUTO (request_clear) request_t request = {0};
+    return replicas_request_read (&request, options, first);
 }
 
 /*  Returns an unreachable region that the request does not empty, or NULL. */
@@ -87,21 +86,17 @@ static const region_status_t *s_away (const request_t *self, const status_reply_
 
 static cw_status_t s_admit (cw_client_t *client, const request_t *self, bool acts, bool *cut)
 {
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     cw_status_t status = command_ask_members (&answer, client);
-    if (status == CW_OK) {
-        const region_status_t *away = acts ? s_away (self, &answer.status) : NULL;
-        *cut = away != NULL;
-        if (away != NULL)
-            status =
-                call_fail (client, CW_BAD_REQUEST,
-                           "region %.*s is down or cut off, and an order given there could undo "
-                           "this one: bring it back, or remove its members if they will never "
-                           "return; nothing was changed",
-                           (int) away->name.size, (const char *) away->name.data);
-    }
-    answer_clear (&answer);
-    return status;
+    const region_status_t *away = status == CW_OK && acts ? s_away (self, &answer.status) : NULL;
+    *cut = away != NULL;
+    if (away == NULL)
+        return status;
+    return call_fail (client, CW_BAD_REQUEST,
+                      "region %.*s is down or cut off, and an order given there could undo "
+                      "this one: bring it back, or remove its members if they will never "
+                      "return; nothing was changed",
+                      (int) away->name.size, (const char *) away->name.data);
 }
 
 cw_status_t replicas_request_admit (cw_client_t *client, const request_t *self, bool acts)

@@ -1,11 +1,10 @@
 /*  room_check.c - see room_check.h. */
 #include "room_check.h"
 
-#include <stdlib.h>
-
 #include "client/answer.h"
 #include "messages/skim.h"
 #include "messages/token.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/cli/broadcast.h"
 
@@ -64,16 +63,11 @@ static double s_slot_bytes (const member_status_list_t *members, const replies_t
 
 static char *s_shortage (bytes_t member, double need, double room, size_t count)
 {
-    char *name = print_text (member, false), *members = print_count (count, "member");
-    char *needed = print_bytes ((uint64_t) need), *left = print_bytes ((uint64_t) room);
-    char *text = print_format ("disk space is short on %s: %s would get about %s, and has room for "
-                               "%s; free some space, run `cartwheel compact`, or add nodes",
-                               members, name, needed, left);
-    free (left);
-    free (needed);
-    free (members);
-    free (name);
-    return text;
+    AUTO_FREE char *name = print_text (member, false), *members = print_count (count, "member");
+    AUTO_FREE char *needed = print_bytes ((uint64_t) need), *left = print_bytes ((uint64_t) room);
+    return print_format ("disk space is short on %s: %s would get about %s, and has room for "
+                         "%s; free some space, run `cartwheel compact`, or add nodes",
+                         members, name, needed, left);
 }
 
 /*  Returns a sentence about the member that lacks the most space, or NULL if all have enough. */
@@ -120,20 +114,15 @@ static bool s_plan (answer_t *plan, cw_client_t *client, const status_reply_t *v
 char *room_check_assess (const options_t *options, cw_client_t *client, const request_t *change,
                          size_t *unknown)
 {
-    answer_t view, plan = {0};
-    char *shortage = NULL;
+    AUTO (answer_clear) answer_t view = {0}, plan = {0};
     *unknown = 0;
-    if (command_ask_members (&view, client) == CW_OK &&
-        s_plan (&plan, client, &view.status, change) && plan.plan.moves > 0) {
-        replies_t replies = broadcast (options, &view.status, "status");
-        /* The operator may reach this node only under another address than it advertises. */
-        replies_lead (&replies, &view);
-        shortage = s_judge (&view.status.members, &plan.plan, &replies, unknown);
-        replies_clear (&replies);
-    }
-    answer_clear (&plan);
-    answer_clear (&view);
-    return shortage;
+    if (command_ask_members (&view, client) != CW_OK ||
+        !s_plan (&plan, client, &view.status, change) || plan.plan.moves == 0)
+        return NULL;
+    AUTO (replies_clear) replies_t replies = broadcast (options, &view.status, "status");
+    /* The operator may reach this node only under another address than it advertises. */
+    replies_lead (&replies, &view);
+    return s_judge (&view.status.members, &plan.plan, &replies, unknown);
 }
 
 bool room_check_passes (const options_t *options, cw_client_t *client, const request_t *change)
@@ -141,7 +130,7 @@ bool room_check_passes (const options_t *options, cw_client_t *client, const req
     if (options_given (options, ROOM_CHECK_OPTION))
         return true;
     size_t unknown;
-    char *shortage = room_check_assess (options, client, change, &unknown);
+    AUTO_FREE char *shortage = room_check_assess (options, client, change, &unknown);
     if (unknown > 0)
         command_say ("the disk space of some members (%zu) is not checked: they do not answer this "
                      "command",
@@ -150,6 +139,5 @@ bool room_check_passes (const options_t *options, cw_client_t *client, const req
         return true;
     command_say ("%s", shortage);
     command_say ("nothing was changed; to go on anyway, add %s", ROOM_CHECK_OPTION);
-    free (shortage);
     return false;
 }

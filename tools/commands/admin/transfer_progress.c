@@ -3,11 +3,11 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <unistd.h>
 
 #include "client/clock.h"
 #include "tools/cli/command.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define LINE_S 5  /* between two lines where there is no terminal */
@@ -64,7 +64,7 @@ static void s_print (transfer_progress_t *self, double seconds)
     if (arrived > 0 && slots > 0)
         snprintf (left, sizeof left, "about %.0f s left, ",
                   seconds * (double) slots / (double) arrived);
-    char *rest = print_format (
+    AUTO_FREE char *rest = print_format (
         "%" PRIu64 " of %" PRIu64 " slots to go, %s%zu moving now, %.0f keys/s", slots,
         self->max_slots, left, self->last.moving_slots, s_rate (self, seconds));
     if (self->terminal)
@@ -72,7 +72,6 @@ static void s_print (transfer_progress_t *self, double seconds)
                    rest);
     else
         fprintf (stderr, "%s: %s\n", self->title, rest);
-    free (rest);
     self->shown = self->terminal;
 }
 

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "replicas_request.h"
 #include "tools/cli/node_view.h"
@@ -43,6 +44,12 @@ typedef struct {
     const request_t *wanted; /* of a change of n; else NULL */
     bytes_t cluster_id;      /* owned; from the first answer that has one */
 } transfer_wait_t;
+
+static void s_clear_outlook (outlook_t *outlook)
+{
+    free (outlook->missing);
+    free (outlook->obstacle);
+}
 
 static void s_close (transfer_wait_t *self)
 {
@@ -121,21 +128,16 @@ static void s_ask_others (transfer_wait_t *self, const status_reply_t *view, out
 /*  Adds the slots that have yet to move, by the ring of the connected node. */
 static void s_add_moves (cw_client_t *client, outlook_t *outlook)
 {
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     outlook->complete &=
         answer_ask (&answer, client, "plan", NULL) == CW_OK && answer.plan.moves == 0;
     outlook->reading.slots += answer.plan.moves;
-    answer_clear (&answer);
 }
 
 static void s_miss (outlook_t *outlook, bytes_t name)
 {
-    char *text = print_text (name, false);
-    char *longer =
-        print_format ("%s%s%s", outlook->missing, outlook->missing[0] != 0 ? ", " : "", text);
-    free (outlook->missing);
-    free (text);
-    outlook->missing = longer;
+    AUTO_FREE char *text = print_text (name, false);
+    print_append (&outlook->missing, "%s%s", outlook->missing[0] != 0 ? ", " : "", text);
     s_obstruct (outlook, name, "which is down: start it, or remove it if it will never return");
 }
 
@@ -170,7 +172,7 @@ static bool s_has_changed_cluster (transfer_wait_t *self, const status_reply_t *
 
 static command_exit_t s_look (transfer_wait_t *self, cw_client_t *client, outlook_t *outlook)
 {
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     const status_reply_t *view = &answer.status;
     cw_status_t status = self->wanted ? answer_ask (&answer, client, "status", NULL)
                                       : command_poll (&answer, client, "status", NULL);
@@ -180,7 +182,6 @@ static command_exit_t s_look (transfer_wait_t *self, cw_client_t *client, outloo
     if (s_has_changed_cluster (self, view)) {
         command_say ("the node belongs to another cluster now; check that its data volume is "
                      "mounted, and repeat the command on another member");
-        answer_clear (&answer);
         return COMMAND_REFUSED;
     }
     outlook->reading.ring_version = view->version;
@@ -207,14 +208,13 @@ static command_exit_t s_look (transfer_wait_t *self, cw_client_t *client, outloo
         outlook->reading.slots = s_lacking (view, outlook->slots);
         outlook->reading.keys = view->keys;
     }
-    answer_clear (&answer);
     return COMMAND_DONE;
 }
 
 /*  Prints why nothing moves, and the remedy. */
 static void s_explain (transfer_wait_t *self, const outlook_t *outlook)
 {
-    char *line;
+    AUTO_FREE char *line = NULL;
     if (outlook->missing[0] != 0)
         line = print_format (
             "the transfer is stalled: it needs data from %s, which cannot be reached. Start each "
@@ -228,7 +228,6 @@ static void s_explain (transfer_wait_t *self, const outlook_t *outlook)
                           "status` and the log of each node, and whether transfers are paused",
                           self->progress.last.moving_slots);
     transfer_progress_say (&self->progress, line);
-    free (line);
 }
 
 static command_exit_t s_follow (transfer_wait_t self, cw_client_t *client, const char *what,
@@ -237,7 +236,7 @@ static command_exit_t s_follow (transfer_wait_t self, cw_client_t *client, const
     transfer_progress_begin (&self.progress, what);
     command_exit_t result = COMMAND_DONE;
     for (bool complete = false; !complete && result == COMMAND_DONE;) {
-        outlook_t outlook = {.missing = memory_string ("")};
+        AUTO (s_clear_outlook) outlook_t outlook = {.missing = memory_string ("")};
         result = s_look (&self, client, &outlook);
         complete = outlook.complete;
         *followed = (transfer_wait_result_t){.members = outlook.members,
@@ -252,8 +251,6 @@ static command_exit_t s_follow (transfer_wait_t self, cw_client_t *client, const
                 s_explain (&self, &outlook);
             nanosleep (&(struct timespec){.tv_nsec = LOOK_MS * 1000000L}, NULL);
         }
-        free (outlook.missing);
-        free (outlook.obstacle);
     }
     s_close (&self);
     return result;
@@ -293,8 +290,7 @@ static void s_show_steps (transfer_wait_t *self, outlook_t *outlook, char **said
     if (outlook->obstacle && (!*said || strcmp (*said, outlook->obstacle) != 0))
         transfer_progress_say (&self->progress, outlook->obstacle);
     free (*said);
-    *said = outlook->obstacle;
-    outlook->obstacle = NULL;
+    *said = AUTO_TAKE (outlook->obstacle);
 }
 
 command_exit_t transfer_wait_replicas (const options_t *options, cw_client_t *client,
@@ -303,7 +299,7 @@ command_exit_t transfer_wait_replicas (const options_t *options, cw_client_t *cl
     transfer_wait_t self = {.all.options = options, .wanted = wanted};
     transfer_progress_begin (&self.progress, "changing n");
     double answered_s = 0, held_s = 0;
-    char *said = NULL;
+    AUTO_FREE char *said = NULL;
     outlook_t outlook = {0};
     bool lost = false, away = false, refused = false;
     while (!outlook.complete && !lost && !away && !refused) {
@@ -319,10 +315,8 @@ command_exit_t transfer_wait_replicas (const options_t *options, cw_client_t *cl
             transfer_progress_complete (&self.progress);
         else
             s_show_steps (&self, &outlook, &said);
-        free (outlook.missing);
-        free (outlook.obstacle);
+        s_clear_outlook (&outlook);
     }
-    free (said);
     s_close (&self);
     if (lost && (wanted->admin.regions.count > 0 || wanted->admin.deciding.size > 0))
         command_say ("the cluster is set to other numbers, which `cartwheel replicas` shows; "

@@ -13,6 +13,7 @@
 #include "tools/cli/pipeline.h"
 #include "tools/cli/interrupt.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/progress_bar.h"
 #include "zipf.h"
 
@@ -170,10 +171,9 @@ static int s_fill_key (bench_load_t *self, const completion_t *completion)
 {
     task_t *task = &self->tasks[completion->place];
     if (!s_take (self, completion)) {
-        char *why = memory_text (completion->message.data, completion->message.size);
+        AUTO_FREE char *why = memory_text (completion->message.data, completion->message.size);
         command_say ("%s: the key bench/%u could not be written: %s",
                      status_name (completion->status), task->key, why);
-        free (why);
         return -1;
     }
     if (task->kind == BENCH_LOAD_PUT || s_filled (self, completion->reply))
@@ -361,7 +361,7 @@ void bench_load_run (bench_load_t *self, bench_load_result_t *result)
     const bench_t *bench = &self->bench;
     *result = (bench_load_result_t){0};
     uint64_t cpu_us = s_cpu_us (), now_us = clock_now_us ();
-    run_t *run = memory_new (1, sizeof *run);
+    AUTO_FREE run_t *run = memory_new (1, sizeof *run);
     *run = (run_t){.load = self,
                    .result = result,
                    .began_us = now_us,
@@ -372,5 +372,4 @@ void bench_load_run (bench_load_t *self, bench_load_result_t *result)
     result->cpu_us = self->sent ? (double) (s_cpu_us () - cpu_us) / (double) self->sent : 0;
     uint64_t due = (uint64_t) bench->seconds * bench->rate;
     result->unsent = due > self->sent && !run->interrupted ? due - self->sent : 0;
-    free (run);
 }

@@ -3,11 +3,11 @@
 
 #include <inttypes.h>
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "chart.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define PERCENTILES 5u
@@ -19,16 +19,14 @@ static const double s_percentiles[PERCENTILES] = {50, 90, 99, 99.9, 99.99};
 /*  Describes the benchmark's parameters. The caller frees the string. */
 static char *s_describe (const bench_t *bench, const bench_load_result_t *result)
 {
-    char *pace = bench->rate ? print_format ("at %u requests/s", bench->rate)
-                             : memory_string ("at full speed");
-    char *text =
-        print_format ("%.0f s, %u client%s with %u open request%s each, %s; %u %% reads, %u %s "
-                      "keys, values of %u bytes",
-                      result->seconds, bench->clients, bench->clients == 1 ? "" : "s", bench->depth,
-                      bench->depth == 1 ? "" : "s", pace, bench->read_percent, bench->keys,
-                      bench->zipfian ? "unevenly used" : "evenly used", bench->value_bytes);
-    free (pace);
-    return text;
+    AUTO_FREE char *pace = bench->rate ? print_format ("at %u requests/s", bench->rate)
+                                       : memory_string ("at full speed");
+    return print_format ("%.0f s, %u client%s with %u open request%s each, %s; %u %% reads, %u %s "
+                         "keys, values of %u bytes",
+                         result->seconds, bench->clients, bench->clients == 1 ? "" : "s",
+                         bench->depth, bench->depth == 1 ? "" : "s", pace, bench->read_percent,
+                         bench->keys, bench->zipfian ? "unevenly used" : "evenly used",
+                         bench->value_bytes);
 }
 
 /* ---- table ---- */
@@ -68,9 +66,8 @@ void bench_report_print (const bench_t *bench, const bench_load_result_t *result
             table_add (&table, s_ms (histogram_percentile (latency, s_percentiles[i])));
         table_add (&table, s_ms (histogram_max (latency)));
     }
-    char *text = s_describe (bench, result);
+    AUTO_FREE char *text = s_describe (bench, result);
     printf ("%s\n\n", text);
-    free (text);
     table_print (&table, stdout);
     table_end (&table);
     s_print_failures (result);
@@ -181,7 +178,7 @@ void bench_report_write_svg (FILE *file, const bench_t *bench, const bench_load_
     static const char *const names[][3] = {{"get", "get, p50", "get, p99"},
                                            {"put", "put, p50", "put, p99"}};
     size_t count = result->series_count;
-    double *numbers = memory_new (7 * count + 4 * CURVE_POINTS, sizeof *numbers);
+    AUTO_FREE double *numbers = memory_new (7 * count + 4 * CURVE_POINTS, sizeof *numbers);
     double *seconds = numbers, *curves = numbers + 7 * count;
     for (size_t i = 0; i < count; i++)
         seconds[i] = (double) i + 1;
@@ -214,8 +211,6 @@ void bench_report_write_svg (FILE *file, const bench_t *bench, const bench_load_
         {"Requests a second", "seconds", NULL, false, rates, BENCH_LOAD_KINDS},
         {"Latency in ms", "seconds", NULL, true, times, 2 * BENCH_LOAD_KINDS},
         {"Latency in ms, by percentile", "of all requests", nines, true, shares, BENCH_LOAD_KINDS}};
-    char *text = s_describe (bench, result);
+    AUTO_FREE char *text = s_describe (bench, result);
     chart_write (file, "cartwheel bench", text, panels, sizeof panels / sizeof panels[0]);
-    free (text);
-    free (numbers);
 }

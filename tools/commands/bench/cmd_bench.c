@@ -1,6 +1,5 @@
 /*  cmd_bench.c - `cartwheel bench`: fills its keys, runs a load, and reports the result. */
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "tools/cli/command.h"
 #include "tools/commands/keys/bulk_delete.h"
@@ -9,6 +8,7 @@
 #include "messages/memory.h"
 #include "bench_report.h"
 #include "tools/common/atomic_file.h"
+#include "tools/common/cleanup.h"
 
 /*  Files are opened before the run, so that a mistyped path does not waste it. */
 static int s_open (const char *path, atomic_file_t *output)
@@ -35,7 +35,7 @@ static command_exit_t s_measure (const options_t *options, const bench_t *bench,
 {
     if (bench_load_fill (load) != 0)
         return COMMAND_REFUSED;
-    bench_load_result_t result;
+    AUTO (bench_load_result_clear) bench_load_result_t result = {0};
     bench_load_run (load, &result);
     if (options->json)
         bench_report_print_json (bench, &result);
@@ -47,13 +47,12 @@ static command_exit_t s_measure (const options_t *options, const bench_t *bench,
         bench_report_write_svg (svg, bench, &result);
     bool any = result.latency[BENCH_LOAD_GET].count || result.latency[BENCH_LOAD_PUT].count;
     *failures = result.failures;
-    bench_load_result_clear (&result);
     return any ? COMMAND_DONE : COMMAND_REFUSED;
 }
 
 static command_exit_t s_clean (const options_t *options, unsigned count)
 {
-    bytes_t *keys = memory_new (count, sizeof *keys);
+    AUTO_FREE bytes_t *keys = memory_new (count, sizeof *keys);
     for (unsigned i = 0; i < count; i++) {
         char name[32];
         int size = snprintf (name, sizeof name, "bench/%u", i);
@@ -62,7 +61,6 @@ static command_exit_t s_clean (const options_t *options, unsigned count)
     command_exit_t result = bulk_delete_keys (options, keys, count, &(size_t){0});
     for (unsigned i = 0; i < count; i++)
         bytes_clear (&keys[i]);
-    free (keys);
     return result;
 }
 
@@ -84,24 +82,22 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     command_exit_t result = command_ask (NULL, client, "ping", NULL);
     if (result != COMMAND_DONE)
         return result;
-    atomic_file_t csv = {0}, svg = {0};
+    AUTO (atomic_file_discard) atomic_file_t csv = {0}, svg = {0};
+    if (s_open (options_text (options, "--csv"), &csv) != 0 ||
+        s_open (options_text (options, "--svg"), &svg) != 0)
+        return COMMAND_REFUSED;
+    bench_load_t *load = bench_load_new (options, &bench);
+    if (!load)
+        return COMMAND_REFUSED;
     uint64_t failures = 0;
-    result = COMMAND_REFUSED;
-    if (s_open (options_text (options, "--csv"), &csv) == 0 &&
-        s_open (options_text (options, "--svg"), &svg) == 0) {
-        bench_load_t *load = bench_load_new (options, &bench);
-        bool cleans = load && options_given (options, "--clean");
-        if (load)
-            result = s_measure (options, &bench, load, csv.file, svg.file, &failures);
-        bench_load_destroy (&load);
-        if (cleans && s_clean (options, bench.keys) != COMMAND_DONE)
-            result = COMMAND_REFUSED;
-    }
-    if (result == COMMAND_DONE && (s_keep (&csv) != 0 || s_keep (&svg) != 0))
-        result = COMMAND_REFUSED;
-    atomic_file_discard (&csv);
-    atomic_file_discard (&svg);
-    return result == COMMAND_DONE && failures > 0 ? COMMAND_REFUSED : result;
+    result = s_measure (options, &bench, load, csv.file, svg.file, &failures);
+    bench_load_destroy (&load);
+    if (options_given (options, "--clean") && s_clean (options, bench.keys) != COMMAND_DONE)
+        return COMMAND_REFUSED;
+    if (result != COMMAND_DONE)
+        return result;
+    return s_keep (&csv) != 0 || s_keep (&svg) != 0 || failures > 0 ? COMMAND_REFUSED
+                                                                    : COMMAND_DONE;
 }
 
 static const option_t s_options[] = {

@@ -4,6 +4,7 @@
 
 #include "tools/cli/quantity.h"
 #include "tools/cli/key.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 /*  Says so if a value hides the count from `get`. */
@@ -12,13 +13,12 @@ static void s_note_value (const options_t *options, cw_client_t *client, bytes_t
 {
     const cw_options_t with = {.r = options->r};
     const cw_get_options_t more = {.size = sizeof more, .field = field};
-    cw_result_t result = {0};
+    AUTO (cw_result_clear) cw_result_t result = {0};
     if (cw_get_with (client, key.data, key.size, &with, &more, &result) == CW_OK &&
         result.count > 0)
         command_say ("the %s also has a value, which was not added to. `get` prints that value, "
                      "and `get --sum` adds the count to it",
                      field.size > 0 ? "field" : "key");
-    cw_result_clear (&result);
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
@@ -26,18 +26,16 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     int64_t amount = 1, count;
     if (options->count > 1 && quantity_amount (options->arguments[1], &amount) != 0)
         return COMMAND_USAGE;
-    bytes_t key = key_find (options, client, options->arguments[0]);
+    AUTO (bytes_clear) bytes_t key = key_find (options, client, options->arguments[0]);
     cw_options_t with = {.w = options->w, .strict = options->strict};
     key_field_t field;
     const cw_add_options_t more = {.size = sizeof more,
                                    .field = key_field (options, client, key, &field),
                                    .ttl = quantity_ttl (options_text (options, "--ttl"))};
     cw_status_t status = cw_add_with (client, key.data, key.size, amount, &with, &more, &count);
-    if (status == CW_OK)
-        s_note_value (options, client, key, more.field);
-    bytes_clear (&key);
     if (status != CW_OK)
         return command_fail (client, status);
+    s_note_value (options, client, key, more.field);
     if (options->json)
         print_json_line (json_pack ("{s:I}", "count", (json_int_t) count), stdout, 2);
     else

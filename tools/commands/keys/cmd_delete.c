@@ -8,6 +8,7 @@
 #include "tools/cli/decided.h"
 #include "tools/cli/key.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/backup/restore/rollback.h"
 #include "tools/cli/key_scan.h"
@@ -18,6 +19,13 @@ typedef struct {
     bytes_t *keys;
     size_t count;
 } found_t;
+
+static void s_clear (found_t *found)
+{
+    for (size_t i = 0; i < found->count; i++)
+        bytes_clear (&found->keys[i]);
+    free (found->keys);
+}
 
 static bool s_note (void *argument, bytes_t key)
 {
@@ -30,20 +38,18 @@ static bool s_note (void *argument, bytes_t key)
 /*  Whether the deletion is confirmed, by --yes or at the terminal. */
 static bool s_may (const options_t *options, size_t count)
 {
-    char *keys = print_count (count, "key");
-    char *question = print_format ("delete %s?", keys);
+    AUTO_FREE char *keys = print_count (count, "key");
+    AUTO_FREE char *question = print_format ("delete %s?", keys);
     bool may = options_given (options, "--yes") || command_agrees (question);
     if (!may)
         command_say ("nothing was deleted; to delete %s without confirmation, add --yes", keys);
-    free (question);
-    free (keys);
     return may;
 }
 
 static command_exit_t s_delete_prefix (const options_t *options, cw_client_t *client,
                                        const char *prefix)
 {
-    found_t found = {0};
+    AUTO (s_clear) found_t found = {0};
     uint32_t missing, partitions;
     command_exit_t result =
         key_scan_run (options, client, prefix, s_note, &found, &missing, &partitions);
@@ -51,34 +57,30 @@ static command_exit_t s_delete_prefix (const options_t *options, cw_client_t *cl
         command_say ("nothing was deleted: the keys of %u of %u partitions cannot be listed; see "
                      "`cartwheel status`",
                      missing, partitions);
-    else if (result == COMMAND_DONE && !found.count) {
+    if (result != COMMAND_DONE)
+        return result;
+    if (!found.count) {
         command_say ("not_found: no key begins with %s", prefix);
-        result = COMMAND_ABSENT;
-    } else if (result == COMMAND_DONE && !s_may (options, found.count))
-        result = COMMAND_REFUSED;
-    else if (result == COMMAND_DONE) {
-        size_t deleted = 0;
-        result = options_given (options, "--undo")
-                     ? rollback_delete (options, client, found.keys, found.count, &deleted)
-                     : bulk_delete_keys (options, found.keys, found.count, &deleted);
-        char *keys = print_count (deleted, "key");
-        if (result == COMMAND_DONE)
-            fprintf (stderr, "deleted %s\n", keys);
-        if (result == COMMAND_DONE && deleted == 0)
-            result = COMMAND_ABSENT;
-        free (keys);
+        return COMMAND_ABSENT;
     }
-    for (size_t i = 0; i < found.count; i++)
-        bytes_clear (&found.keys[i]);
-    free (found.keys);
-    return result;
+    if (!s_may (options, found.count))
+        return COMMAND_REFUSED;
+    size_t deleted = 0;
+    result = options_given (options, "--undo")
+                 ? rollback_delete (options, client, found.keys, found.count, &deleted)
+                 : bulk_delete_keys (options, found.keys, found.count, &deleted);
+    if (result != COMMAND_DONE)
+        return result;
+    AUTO_FREE char *keys = print_count (deleted, "key");
+    fprintf (stderr, "deleted %s\n", keys);
+    return deleted > 0 ? COMMAND_DONE : COMMAND_ABSENT;
 }
 
 /* ---- by name ---- */
 
 static command_exit_t s_delete (const options_t *options, cw_client_t *client, const char *name)
 {
-    bytes_t key = key_find (options, client, name);
+    AUTO (bytes_clear) bytes_t key = key_find (options, client, name);
     cw_call_t call = {.op = CW_DELETE,
                       .key = {key.data, key.size},
                       .options = {.r = options->r, .w = options->w, .strict = options->strict}};
@@ -88,13 +90,11 @@ static command_exit_t s_delete (const options_t *options, cw_client_t *client, c
                                     .if_unchanged = decided_option (options, &tag)};
     replace_t replace = {.read.over_damage = true};
     cw_status_t status = single_replace (client, call, more, &replace, NULL);
-    if (status == CW_NOT_FOUND)
-        command_say ("not_found: the key \"%s\" has no %s, so there is nothing to delete", name,
-                     options_given (options, "--field") ? "such field" : "value");
-    bytes_clear (&key);
-    if (status == CW_OK)
-        return COMMAND_DONE;
-    return status == CW_NOT_FOUND ? COMMAND_ABSENT : command_fail (client, status);
+    if (status != CW_NOT_FOUND)
+        return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
+    command_say ("not_found: the key \"%s\" has no %s, so there is nothing to delete", name,
+                 options_given (options, "--field") ? "such field" : "value");
+    return COMMAND_ABSENT;
 }
 
 static const char *s_check (const options_t *options)

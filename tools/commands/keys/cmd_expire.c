@@ -3,6 +3,7 @@
 
 #include "tools/cli/quantity.h"
 #include "tools/cli/key.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 static command_exit_t s_exit (const options_t *options, const cw_client_t *client,
@@ -22,26 +23,24 @@ static const char *s_check (const options_t *options)
 
 static command_exit_t s_set (const options_t *options, cw_client_t *client)
 {
-    bytes_t key = key_find (options, client, options->arguments[0]);
+    AUTO (bytes_clear) bytes_t key = key_find (options, client, options->arguments[0]);
     const cw_options_t with = {.w = options->w, .strict = options->strict};
     cw_status_t status =
         options->count > 1
             ? cw_expire (client, key.data, key.size, quantity_ttl (options->arguments[1]), &with)
             : cw_persist (client, key.data, key.size, &with);
-    bytes_clear (&key);
     return s_exit (options, client, status, false);
 }
 
 static command_exit_t s_show (const options_t *options, cw_client_t *client)
 {
-    bytes_t key = key_find (options, client, options->arguments[0]);
+    AUTO (bytes_clear) bytes_t key = key_find (options, client, options->arguments[0]);
     key_field_t room;
     const cw_options_t with = {.r = options->r, .strict = options->strict};
     const cw_get_options_t more = {.size = sizeof more,
                                    .field = key_field (options, client, key, &room)};
     uint32_t seconds;
     cw_status_t status = cw_ttl (client, key.data, key.size, &with, &more, &seconds);
-    bytes_clear (&key);
     if (options->json && (status == CW_OK || status == CW_NOT_FOUND))
         print_json_line (json_pack ("{s:b, s:o}", "found", status == CW_OK, "ttl",
                                     seconds ? json_integer (seconds) : json_null ()),

@@ -1,13 +1,13 @@
 /*  cmd_get.c - `cartwheel get KEY ...`. */
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "messages/number.h"
 #include "client/dispatch/prior_read.h"
 #include "tools/cli/command.h"
 #include "tools/cli/decided.h"
 #include "tools/cli/key.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define SUM_ADVICE "; --sum adds it to the value"
@@ -26,10 +26,8 @@ static json_t *s_json_bytes (cw_bytes_t run, bool ascii)
 {
     if (!ascii)
         return print_json_bytes (bytes_view (run.data, run.size));
-    char *text = print_ascii (bytes_view (run.data, run.size), true);
-    json_t *json = json_string (text);
-    free (text);
-    return json;
+    AUTO_FREE char *text = print_ascii (bytes_view (run.data, run.size), true);
+    return json_string (text);
 }
 
 static json_t *s_json_part (const got_t *got, json_t *json, const cw_field_t *part,
@@ -75,16 +73,15 @@ static json_t *s_json (const got_t *got, bool all)
 
 static void s_print_time (uint64_t wall_ms, const char *otherwise)
 {
-    char *text = print_time (wall_ms);
+    AUTO_FREE char *text = print_time (wall_ms);
     printf ("%s\t", wall_ms > 0 ? text : otherwise);
-    free (text);
 }
 
 /*  Prints a line for each value, or without one for the count. A field's name and the times come
  *  first, each with a tab. A count ends with its key. */
 static void s_print_part (const got_t *got, const cw_field_t *part, const cw_time_t *times)
 {
-    char *name = key_print (bytes_view (part->name.data, part->name.size));
+    AUTO_FREE char *name = key_print (bytes_view (part->name.data, part->name.size));
     bool valued = part->count > 0;
     for (size_t i = 0; i < (valued ? part->count : part->counted); i++) {
         if (*name)
@@ -101,7 +98,6 @@ static void s_print_part (const got_t *got, const cw_field_t *part, const cw_tim
         if (!got->raw)
             putchar ('\n');
     }
-    free (name);
 }
 
 /*  Mentions a count that the printed values do not show. */
@@ -114,14 +110,13 @@ static void s_note_count (const got_t *got, const cw_field_t *part, const char *
         number &= number_is_valid (bytes_view (part->values[i].data, part->values[i].size));
     if (number && got->summed)
         return;
-    char *field = key_print (bytes_view (part->name.data, part->name.size));
+    AUTO_FREE char *field = key_print (bytes_view (part->name.data, part->name.size));
     if (*field || got->field)
         command_say ("the field %s of %s also has a count: %" PRId64 "%s",
                      *field ? field : got->field, key, part->sum, number ? SUM_ADVICE : "");
     else
         command_say ("%s also has a count: %" PRId64 "%s", key, part->sum,
                      number ? SUM_ADVICE : "");
-    free (field);
 }
 
 static command_exit_t s_print_own (const got_t *got, const char *key)
@@ -145,7 +140,7 @@ static command_exit_t s_print_own (const got_t *got, const char *key)
 static cw_status_t s_read (const options_t *options, cw_client_t *client, const char *name,
                            got_t *got)
 {
-    bytes_t key = key_find (options, client, name);
+    AUTO (bytes_clear) bytes_t key = key_find (options, client, name);
     key_field_t field;
     cw_options_t with = {.r = options->r, .strict = options->strict};
     const cw_get_options_t more = {.size = sizeof more,
@@ -157,7 +152,6 @@ static cw_status_t s_read (const options_t *options, cw_client_t *client, const 
                                    .decided = options_given (options, "--decided"),
                                    .sum = got->summed};
     cw_status_t status = cw_get_with (client, key.data, key.size, &with, &more, &got->result);
-    bytes_clear (&key);
     got->own = (cw_field_t){.values = got->result.values, .count = got->result.count};
     got->own.counted = cw_count (&got->result, &got->own.sum);
     cw_times (&got->result, &got->times);
@@ -207,23 +201,20 @@ static int s_print_member (void *list, const void *data, size_t size)
 {
     if (list)
         return json_array_append_new (list, print_json_bytes (bytes_view (data, size)));
-    char *name = key_print (bytes_view (data, size));
+    AUTO_FREE char *name = key_print (bytes_view (data, size));
     puts (name);
-    free (name);
     return 0;
 }
 
 static command_exit_t s_get_members (const options_t *options, cw_client_t *client,
                                      const char *name, json_t **json)
 {
-    bytes_t key = key_find (options, client, name);
+    AUTO (bytes_clear) bytes_t key = key_find (options, client, name);
     const cw_options_t with = {.r = options->r, .strict = options->strict};
-    json_t *list = options->json ? json_array () : NULL;
+    json_auto_t *list = options->json ? json_array () : NULL;
     cw_status_t status = cw_each_member (client, key.data, key.size, &with, s_print_member, list);
-    bytes_clear (&key);
     if (list && (status == CW_OK || status == CW_NOT_FOUND))
         *json = json_pack ("{s:O}", "members", list);
-    json_decref (list);
     if (status != CW_NOT_FOUND)
         return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
     command_say ("not_found: the key \"%s\" has no members", name);
@@ -255,7 +246,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     if (options_given (options, "--ascii") && !options->json)
         command_say ("--ascii has no effect without --json");
     command_exit_t worst = COMMAND_DONE;
-    json_t *list = json_array ();
+    json_auto_t *list = json_array ();
     for (size_t i = 0; i < options->count && worst <= COMMAND_ABSENT; i++) {
         json_t *json = NULL;
         command_exit_t exit = options_given (options, "--members")
@@ -272,7 +263,6 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         print_json_line (json_incref (json_array_get (list, 0)), stdout, 2);
     else if (options->json && options->count > 1 && worst <= COMMAND_ABSENT)
         print_json_line (json_incref (list), stdout, 2);
-    json_decref (list);
     return worst;
 }
 

@@ -2,12 +2,12 @@
 #include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "tools/cli/command.h"
 #include "tools/cli/key.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 /*  Formats a field as JSON, or as "?" if the replica did not report it. A digest is shown in
@@ -18,9 +18,8 @@ static char *s_said (bytes_t raw)
         return memory_string ("?");
     if (raw.data[0] == 0xc4 && raw.size >= 2)
         return sodium_bin2hex (memory_new (raw.size, 2), 2 * raw.size, raw.data + 2, raw.size - 2);
-    json_t *json = print_json (raw);
+    json_auto_t *json = print_json (raw);
     char *text = json_dumps (json, JSON_ENCODE_ANY);
-    json_decref (json);
     return text ? text : memory_string ("?");
 }
 
@@ -145,31 +144,28 @@ static void s_show (const inspect_reply_t *inspected, cw_client_t *client)
     bool wide = false;
     for (size_t i = 0; i < inspected->replicas.count; i++)
         wide |= inspected->replicas.items[i].slot >= LIMIT_REGION_REPLICAS;
-    answer_t answer = {.ring = {.has = 0}};
+    AUTO (answer_clear) answer_t answer = {0};
     if (wide)
         answer_ask (&answer, client, "ring", NULL);
     s_print (inspected, &answer.ring);
-    answer_clear (&answer);
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    bytes_t key = key_find (options, client, options->arguments[0]);
-    cw_reply_t reply = {0};
+    AUTO (bytes_clear) bytes_t key = key_find (options, client, options->arguments[0]);
+    AUTO (cw_reply_clear) cw_reply_t reply = {0};
     cw_status_t status = cw_inspect (client, key.data, key.size, &reply);
-    bytes_clear (&key);
     inspect_reply_t inspected;
     command_exit_t result =
         command_decode (client, status, &reply, &inspect_reply_schema, &inspected);
-    if (result == COMMAND_DONE) {
-        if (options->json)
-            print_json_reply (bytes_view (reply.data, reply.size));
-        else
-            s_show (&inspected, client);
-        codec_clear (&inspect_reply_schema, &inspected);
-    }
-    cw_reply_clear (&reply);
-    return result;
+    if (result != COMMAND_DONE)
+        return result;
+    if (options->json)
+        print_json_reply (bytes_view (reply.data, reply.size));
+    else
+        s_show (&inspected, client);
+    codec_clear (&inspect_reply_schema, &inspected);
+    return COMMAND_DONE;
 }
 
 static const option_t s_options[] = {

@@ -1,9 +1,9 @@
 /*  cmd_keys.c - `cartwheel keys [--prefix P]`: prints keys as key_scan.c finds them. */
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "tools/cli/command.h"
 #include "tools/cli/key.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/cli/key_scan.h"
 
@@ -19,15 +19,13 @@ static bool s_print (void *argument, bytes_t key)
     if (options_given (options, "--database"))
         redis_layout_read_key (key, &(unsigned){0}, &key);
     bool ascii = options_given (options, "--ascii");
-    char *text = ascii ? print_ascii (key, options->json) : key_print (key);
+    AUTO_FREE char *text = ascii ? print_ascii (key, options->json) : key_print (key);
     if (options->json) {
-        json_t *string = ascii ? json_string (text) : print_json_bytes (key);
+        json_auto_t *string = ascii ? json_string (text) : print_json_bytes (key);
         fputs (listing->begun ? ",\n" : "[\n", stdout);
         print_json_value (string, stdout, 0);
-        json_decref (string);
     } else
         puts (text);
-    free (text);
     listing->begun = true;
     return !ferror (stdout);
 }

@@ -1,13 +1,13 @@
 /*  cmd_put.c - `cartwheel put`: writes a value or a field, from an argument or standard input. */
 #include <errno.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "tools/cli/quantity.h"
 #include "client/single.h"
 #include "tools/cli/decided.h"
 #include "tools/cli/key.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "messages/bytes.h"
 #include "messages/limits.h"
@@ -29,7 +29,7 @@ static int s_read_input (buffer_t *buffer)
 static cw_status_t s_replace (const options_t *options, cw_client_t *client, bytes_t value,
                               cw_result_t *result)
 {
-    bytes_t key = key_find (options, client, options->arguments[0]);
+    AUTO (bytes_clear) bytes_t key = key_find (options, client, options->arguments[0]);
     key_field_t room;
     decided_tag_t tag;
     const cw_put_options_t more = {.size = sizeof more,
@@ -55,7 +55,6 @@ static cw_status_t s_replace (const options_t *options, cw_client_t *client, byt
     if (status == CW_OK && replace.siblings > 1)
         command_say ("%s had %zu siblings; this value replaces all of them", options->arguments[0],
                      replace.siblings);
-    bytes_clear (&key);
     return status;
 }
 
@@ -72,32 +71,28 @@ static const char *s_check (const options_t *options)
 
 static command_exit_t s_put (const options_t *options, cw_client_t *client, cw_result_t *result)
 {
-    buffer_t input;
+    AUTO (buffer_clear) buffer_t input = {0};
     buffer_init (&input, LIMIT_VALUE_BYTES);
     const char *given = options->count > 1 ? options->arguments[1] : "";
     bytes_t value = bytes_text (given);
     if (!strcmp (given, "-")) {
-        if (s_read_input (&input)) {
-            buffer_clear (&input);
+        if (s_read_input (&input))
             return COMMAND_REFUSED;
-        }
         value = buffer_view (&input);
     }
     cw_status_t status = s_replace (options, client, value, result);
-    buffer_clear (&input);
     return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    cw_result_t result = {0};
+    AUTO (cw_result_clear) cw_result_t result = {0};
     command_exit_t exit = s_put (options, client, &result);
     json_t *json = options->json ? json_pack ("{s:b}", "done", exit == COMMAND_DONE) : NULL;
     if (exit == COMMAND_DONE)
         decided_print (&result, json, stdout);
     if (json)
         print_json_line (json, stdout, 2);
-    cw_result_clear (&result);
     return exit;
 }
 

@@ -1,10 +1,10 @@
 /*  cmd_rank.c - `cartwheel rank KEY [NAME]`. The word `top` names the command for the nodes'
  *  load. */
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "tools/cli/command.h"
 #include "tools/cli/key.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/common/redis_score.h"
 #include "tools/common/top_json.h"
@@ -15,22 +15,20 @@ static cw_status_t s_show_top (const options_t *options, cw_client_t *client, by
                                const cw_options_t *with)
 {
     size_t count = options_given (options, "--top") ? options_number (options, "--top") : TOP_COUNT;
-    cw_top_t top = {0};
+    AUTO (cw_top_clear) cw_top_t top = {0};
     cw_status_t status = cw_top (client, key.data, key.size, count, with, &top);
     if (status == CW_OK && options->json) { /* print_json_line would round the scores. */
-        json_t *json = top_json_new (&top);
+        json_auto_t *json = top_json_new (&top);
         json_dumpf (json, stdout, JSON_INDENT (2) | JSON_ENSURE_ASCII);
         putchar ('\n');
-        json_decref (json);
     }
     for (size_t i = 0; i < top.count && !options->json; i++) {
         char room[REDIS_SCORE_BYTES];
-        char *name = key_print (bytes_view (top.items[i].name.data, top.items[i].name.size));
+        AUTO_FREE char *name =
+            key_print (bytes_view (top.items[i].name.data, top.items[i].name.size));
         bytes_t score = redis_score_value (room, top.items[i].score);
         printf ("%s\t%.*s\n", name, (int) score.size, (const char *) score.data);
-        free (name);
     }
-    cw_top_clear (&top);
     return status;
 }
 
@@ -39,12 +37,11 @@ static cw_status_t s_show_rank (const options_t *options, cw_client_t *client, b
                                 const cw_options_t *with)
 {
     const bytes_t typed = bytes_text (options->arguments[1]);
-    bytes_t name = key_read (options->arguments[1]);
+    AUTO (bytes_clear) bytes_t name = key_read (options->arguments[1]);
     size_t rank;
     cw_status_t status = cw_rank (client, key.data, key.size, name.data, name.size, with, &rank);
     if (status == CW_NOT_FOUND && !bytes_equal (name, typed))
         status = cw_rank (client, key.data, key.size, typed.data, typed.size, with, &rank);
-    bytes_clear (&name);
     if (status == CW_OK && options->json)
         print_json_line (json_pack ("{s:I}", "rank", (json_int_t) rank), stdout, 2);
     else if (status == CW_OK)
@@ -55,10 +52,9 @@ static cw_status_t s_show_rank (const options_t *options, cw_client_t *client, b
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     const cw_options_t with = {.r = options->r, .strict = options->strict};
-    bytes_t key = key_find (options, client, options->arguments[0]);
+    AUTO (bytes_clear) bytes_t key = key_find (options, client, options->arguments[0]);
     cw_status_t status =
         (options->count > 1 ? s_show_rank : s_show_top) (options, client, key, &with);
-    bytes_clear (&key);
     return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
 }
 

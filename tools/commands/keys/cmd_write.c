@@ -1,6 +1,5 @@
 /*  cmd_write.c - `cartwheel write KEY CHANGE ...`: several changes of one key in one write. */
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "client/short.h"
@@ -9,6 +8,7 @@
 #include "messages/memory.h"
 #include "tools/cli/decided.h"
 #include "tools/cli/key.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define FORMS "`put FIELD VALUE`, `delete FIELD` or `add FIELD AMOUNT`"
@@ -56,7 +56,7 @@ static size_t s_read_changes (const options_t *options, cw_change_t *changes)
 
 static void s_print (const options_t *options, const cw_result_t *result, size_t max)
 {
-    int64_t *counts = memory_new (max, sizeof *counts);
+    AUTO_FREE int64_t *counts = memory_new (max, sizeof *counts);
     size_t count = cw_counts (result, counts, max);
     json_t *list = options->json ? json_array () : NULL;
     for (size_t i = 0; i < count; i++)
@@ -68,14 +68,13 @@ static void s_print (const options_t *options, const cw_result_t *result, size_t
     decided_print (result, json, stdout);
     if (json)
         print_json_line (json, stdout, 2);
-    free (counts);
 }
 
 static command_exit_t s_write (const options_t *options, cw_client_t *client, cw_change_t *changes,
                                size_t count)
 {
-    bytes_t key = key_find (options, client, options->arguments[0]);
-    key_field_t *rooms = memory_new (count, sizeof *rooms);
+    AUTO (bytes_clear) bytes_t key = key_find (options, client, options->arguments[0]);
+    AUTO_FREE key_field_t *rooms = memory_new (count, sizeof *rooms);
     for (size_t i = 0; i < count; i++)
         changes[i].field = key_find_field (client, key, changes[i].field.data, &rooms[i]);
     const cw_options_t with = {.r = options->r, .w = options->w, .strict = options->strict};
@@ -85,16 +84,14 @@ static command_exit_t s_write (const options_t *options, cw_client_t *client, cw
                                      .persist = options_given (options, "--persist"),
                                      .keep_ttl = options_given (options, "--keep-ttl"),
                                      .if_unchanged = decided_option (options, &tag)};
-    cw_result_t result = {0};
+    AUTO (cw_result_clear) cw_result_t result = {0};
     cw_status_t status =
         short_replace (client, single_call (CW_WRITE, key.data, key.size, &with),
                        single_write_options (changes, count, &more), true, &result);
-    if (status == CW_OK)
-        s_print (options, &result, count);
-    cw_result_clear (&result);
-    free (rooms);
-    bytes_clear (&key);
-    return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
+    if (status != CW_OK)
+        return command_fail (client, status);
+    s_print (options, &result, count);
+    return COMMAND_DONE;
 }
 
 static const char *s_check (const options_t *options)
@@ -110,11 +107,9 @@ static const char *s_check (const options_t *options)
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    cw_change_t *changes = memory_new (options->count + 2, sizeof *changes);
+    AUTO_FREE cw_change_t *changes = memory_new (options->count + 2, sizeof *changes);
     size_t count = s_read_changes (options, changes);
-    command_exit_t result = count > 0 ? s_write (options, client, changes, count) : COMMAND_USAGE;
-    free (changes);
-    return result;
+    return count > 0 ? s_write (options, client, changes, count) : COMMAND_USAGE;
 }
 
 static const option_t s_options[] = {

@@ -14,6 +14,7 @@
 #include "config_folder.h"
 #include "messages/memory.h"
 #include "simulate_report.h"
+#include "tools/common/cleanup.h"
 
 #define TROUBLED COMMAND_ABSENT /* exit status if the simulation finds a problem */
 #define MISUSE "this program is a part of `cartwheel simulate`; run that command instead"
@@ -129,8 +130,6 @@ static settings_t *s_prepare (const config_folder_t *folder, trial_order_t *orde
         if (folder->configs[i]->engine == ENGINE_MEMORY)
             order->forgetful |= (uint32_t) 1 << i;
     }
-    order->nodes = nodes;
-    order->nodes_count = folder->count;
     return nodes;
 }
 
@@ -152,15 +151,13 @@ static bool s_regions_fit (const trial_order_t *order)
 
 static command_exit_t s_try (const trial_order_t *order, bool json)
 {
-    trial_t *trial = trial_new (order);
+    AUTO (trial_destroy) trial_t *trial = trial_new (order);
     trial_run (trial);
     if (json)
         simulate_report_print_json (trial);
     else
         simulate_report_print (trial);
-    command_exit_t result = simulate_report_is_good (trial) ? COMMAND_DONE : TROUBLED;
-    trial_destroy (&trial);
-    return result;
+    return simulate_report_is_good (trial) ? COMMAND_DONE : TROUBLED;
 }
 
 int main (int argc, char *argv[])
@@ -176,16 +173,15 @@ int main (int argc, char *argv[])
     order.seed = strtoul (argv[AT_SEED], NULL, 10);
     order.replicas = (uint8_t) strtoul (argv[AT_REPLICAS], NULL, 10);
     trouble_t troubles[TRIAL_TROUBLES];
-    config_folder_t folder;
-    command_exit_t result = COMMAND_USAGE;
-    if (config_folder_load (&folder, argv[AT_FOLDER], TRIAL_NODES) == 0 &&
-        s_check_replicas (&folder, &order) == 0 &&
-        s_read_troubles (&folder, argv + AT_FAULTS, &order, troubles) == 0) {
-        settings_t *nodes = s_prepare (&folder, &order);
-        if (s_regions_fit (&order))
-            result = s_try (&order, !strcmp (argv[AT_FORM], "json"));
-        free (nodes);
-    }
-    config_folder_clear (&folder);
-    return (int) command_flush (result);
+    AUTO (config_folder_clear) config_folder_t folder = {0};
+    if (config_folder_load (&folder, argv[AT_FOLDER], TRIAL_NODES) != 0 ||
+        s_check_replicas (&folder, &order) != 0 ||
+        s_read_troubles (&folder, argv + AT_FAULTS, &order, troubles) != 0)
+        return COMMAND_USAGE;
+    AUTO_FREE settings_t *nodes = s_prepare (&folder, &order);
+    order.nodes = nodes;
+    order.nodes_count = folder.count;
+    if (!s_regions_fit (&order))
+        return COMMAND_USAGE;
+    return (int) command_flush (s_try (&order, !strcmp (argv[AT_FORM], "json")));
 }

@@ -3,12 +3,12 @@
  *  That is a program of its own, so that a gateway's program has neither the simulator nor the
  *  actors. cartwheel_simulate.c describes its arguments.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "tools/cli/command.h"
 #include "messages/memory.h"
 #include "messages/limits.h"
+#include "tools/common/cleanup.h"
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
@@ -21,7 +21,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
                            options_text (options, "--minutes"),
                            replicas ? replicas : "0"};
     size_t count = sizeof first / sizeof *first;
-    const char **words = memory_new (count + 2 * options->given_count + 1, sizeof *words), *value;
+    AUTO_FREE const char **words = memory_new (count + 2 * options->given_count + 1, sizeof *words);
+    const char *value;
     (void) client;
     memcpy (words, first, sizeof first);
     for (size_t i = 0; i < sizeof faults / sizeof *faults; i++)
@@ -29,9 +30,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
             words[count++] = faults[i];
             words[count++] = value;
         }
-    command_exit_t result = command_execute (words, NULL);
-    free (words);
-    return result;
+    return command_execute (words, NULL);
 }
 
 static const option_t s_options[] = {

@@ -10,6 +10,7 @@
 #include "tools/cli/command.h"
 #include "messages/endpoint.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define MISTAKES_BYTES 400000u
@@ -23,7 +24,7 @@ static int s_is_config (const struct dirent *entry)
 /*  Lists the configuration files. */
 static int s_list (config_folder_t *self, const char *path, size_t max)
 {
-    struct dirent **entries = NULL;
+    AUTO_FREE struct dirent **entries = NULL;
     int count = scandir (path, &entries, s_is_config, versionsort);
     if (count < 0) {
         command_say ("%s cannot be read: %s", path, strerror (errno));
@@ -35,7 +36,6 @@ static int s_list (config_folder_t *self, const char *path, size_t max)
         self->files[self->count++] = memory_string (entries[i]->d_name);
         free (entries[i]);
     }
-    free (entries);
     if (count == 0)
         command_say ("%s has no file NODE.cfg; config/three is an example of such a folder", path);
     else if ((size_t) count > max)
@@ -49,17 +49,15 @@ static int s_read (config_folder_t *self, const char *path)
     char trusted[] = "security/trusted=yes"; /* A virtual node does not listen. */
     int rc = 0;
     for (size_t i = 0; i < self->count; i++) {
-        buffer_t mistakes;
+        AUTO (buffer_clear) buffer_t mistakes = {0};
         buffer_init (&mistakes, MISTAKES_BYTES);
-        char *file = print_format ("%s/%s", path, self->files[i]);
+        AUTO_FREE char *file = print_format ("%s/%s", path, self->files[i]);
         self->configs[i] = config_load (file, (char *[]){trusted}, 1, &mistakes);
         if (!self->configs[i]) {
             fwrite (mistakes.data, 1, mistakes.size, stderr);
             rc = -1;
         } else if (self->configs[i]->settings.bootstrap == BOOTSTRAP_MANUAL)
             self->configs[i]->settings.bootstrap = BOOTSTRAP_ALL_SEEDS; /* in place of `create` */
-        buffer_clear (&mistakes);
-        free (file);
     }
     if (rc != 0)
         command_say ("fix the errors above first");

@@ -2,11 +2,11 @@
 #include "simulate_report.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "core/quorum_rule.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 static const char *const s_phases[PHASE_COUNT] = {"before", "during", "after"};
@@ -128,9 +128,7 @@ static char *s_answers (const experience_t *experience)
         if (count == 0)
             continue;
         const char *name = status == STATUS_NO_NODE ? "no answer" : status_name ((status_t) status);
-        char *longer = print_format ("%s%s%" PRIu64 " %s", text, *text ? ", " : "", count, name);
-        free (text);
-        text = longer;
+        print_append (&text, "%s%" PRIu64 " %s", *text ? ", " : "", count, name);
     }
     return text;
 }
@@ -194,7 +192,7 @@ void simulate_report_print (const trial_t *trial)
 {
     const scenario_t *plan = &trial->sim->plan;
     const settings_t *settings = &plan->own[0];
-    char *sentence = s_sentence (trial);
+    AUTO_FREE char *sentence = s_sentence (trial);
     print_escaped (stdout, bytes_text (sentence), false);
     printf ("\n\ncluster ");
     print_escaped (stdout, bytes_text (settings->cluster), false);
@@ -203,7 +201,6 @@ void simulate_report_print (const trial_t *trial)
             plan->nodes_count, plan->nodes_count == 1 ? "" : "s", settings->partitions, settings->n,
             settings->r, settings->w, trial->minutes, trial->minutes == 1 ? "" : "s",
             s_total (trial, false), plan->seed);
-    free (sentence);
     for (size_t i = 0; i < trial->occurrences_count; i++) {
         const occurrence_t *occurrence = &trial->occurrences[i];
         printf ("%3" PRIu64 ":%04.1f  ", occurrence->at_ms / 60000,
@@ -240,14 +237,13 @@ static json_t *s_json_experience (const experience_t *experience, bool read, pha
 void simulate_report_print_json (const trial_t *trial)
 {
     const sim_t *sim = trial->sim;
-    char *sentence = s_sentence (trial), *text = print_text (bytes_text (sentence), true);
+    AUTO_FREE char *sentence = s_sentence (trial), *text = print_text (bytes_text (sentence), true);
     json_t *events = json_array (), *clients = json_array ();
     for (size_t i = 0; i < trial->occurrences_count; i++) {
-        char *event = print_text (bytes_text (trial->occurrences[i].text), true);
+        AUTO_FREE char *event = print_text (bytes_text (trial->occurrences[i].text), true);
         json_array_append_new (events, json_pack ("{s:f,s:s}", "at",
                                                   (double) trial->occurrences[i].at_ms / 1e3,
                                                   "event", event));
-        free (event);
     }
     for (int read = 1; read >= 0; read--)
         for (phase_t phase = PHASE_BEFORE; phase < PHASE_COUNT; phase++)
@@ -261,6 +257,4 @@ void simulate_report_print_json (const trial_t *trial)
                    (json_int_t) s_total (trial, true), "lost", (json_int_t) trial->lost, "checker",
                    sim->failed ? sim->checker : NULL, "events", events, "clients", clients),
         stdout, 2);
-    free (text);
-    free (sentence);
 }

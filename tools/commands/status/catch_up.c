@@ -6,6 +6,7 @@
 
 #include "messages/memory.h"
 #include "tools/cli/node_view.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 /*  A summary of the other members' answers. It owns both names; each is NULL if no member fits. */
@@ -18,9 +19,8 @@ typedef struct {
 
 bool catch_up_needs_members (const status_reply_t *status)
 {
-    char *line;
+    AUTO_FREE char *line = NULL;
     health_t health = health_judge (status, &line);
-    free (line);
     return status->members.count > 1 && (health == HEALTH_FINE || health == HEALTH_CATCHING_UP);
 }
 
@@ -103,9 +103,8 @@ health_t catch_up_judge (const status_reply_t *status, const replies_t *replies,
         *line = print_format ("catching up%s; %s has not said whether it has hints",
                               strchr (judged, ':'), others.silent);
     else if (unready) {
-        char *name = print_text (unready->name, false);
+        AUTO_FREE char *name = print_text (unready->name, false);
         *line = print_format ("catching up%s; %s is not ready yet", strchr (judged, ':'), name);
-        free (name);
     }
     if (*line != judged)
         free (judged);

@@ -1,12 +1,14 @@
 /*  cmd_hotkeys.c - `cartwheel hotkeys`: the busiest and the largest keys. */
 #include "tools/cli/command.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "key_ranking.h"
 #include "tools/cli/broadcast.h"
 
 static void s_show (const options_t *options, const status_reply_t *view)
 {
-    replies_t replies = broadcast (options, view, "stats");
+    AUTO (replies_clear) replies_t replies = broadcast (options, view, "stats");
+    AUTO (key_ranking_clear)
     key_ranking_t ranking = key_ranking_merge (&replies, KEY_RANKING_COUNT);
     if (ranking.nodes < view->members.count)
         command_say ("some members do not answer; their requests are missing");
@@ -19,19 +21,16 @@ static void s_show (const options_t *options, const status_reply_t *view)
             puts ("No key is busy.");
         key_ranking_print (&ranking, 0, stdout);
     }
-    key_ranking_clear (&ranking);
-    replies_clear (&replies);
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     if (options->certificate && answer_ask (NULL, client, "stats", NULL) == CW_FORBIDDEN)
         return command_fail (client, CW_FORBIDDEN);
     command_exit_t result = command_ask (&answer, client, "status", NULL);
     if (result == COMMAND_DONE)
         s_show (options, &answer.status);
-    answer_clear (&answer);
     return result;
 }
 

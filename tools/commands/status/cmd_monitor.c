@@ -19,6 +19,7 @@
 #include "tools/cli/interrupt.h"
 #include "messages/memory.h"
 #include "messages/skim.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "stream_set.h"
 
@@ -31,6 +32,13 @@ typedef struct {
     event_digest_t *digest;                   /* NULL: each event is printed as it is */
     char *why;                                /* why a node did not report its stream, or NULL */
 } listener_t;
+
+static void s_clear (listener_t *self)
+{
+    event_digest_destroy (&self->digest);
+    stream_set_clear (&self->streams);
+    free (self->why);
+}
 
 /*  Returns NULL after a message. */
 static source_t *s_add (listener_t *self, const char *endpoint, const uint8_t *key)
@@ -58,9 +66,8 @@ static int s_add_nodes (listener_t *self, broadcast_t *nodes)
             self->why = memory_string (cw_error (node->client));
         if (nodes->members[i]->stranger)
             continue;
-        char *endpoint = stream_endpoint (node->endpoint, node->answer.status.monitor);
+        AUTO_FREE char *endpoint = stream_endpoint (node->endpoint, node->answer.status.monitor);
         source_t *source = s_add (self, endpoint, node->key.public_key);
-        free (endpoint);
         if (!source)
             return -1;
         source->member = memory_string (nodes->members[i]->name);
@@ -70,14 +77,12 @@ static int s_add_nodes (listener_t *self, broadcast_t *nodes)
 
 static command_exit_t s_list_members (broadcast_t *nodes)
 {
-    cw_client_t *client = connect_cluster (nodes->options);
+    AUTO (cw_destroy) cw_client_t *client = connect_cluster (nodes->options);
     if (!client)
         return COMMAND_USAGE;
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     command_exit_t result = command_ask (&answer, client, "status", NULL);
     broadcast_update (nodes, &answer.status, false);
-    answer_clear (&answer);
-    cw_destroy (&client);
     return result;
 }
 
@@ -89,19 +94,16 @@ static command_exit_t s_list_given (listener_t *self, broadcast_t *nodes)
     if (!given)
         given = getenv ("CARTWHEEL_MONITOR");
     bool derive = !given || !*given;
-    char *list = memory_string (derive ? options->endpoints : given);
+    AUTO_FREE char *list = memory_string (derive ? options->endpoints : given);
     char *state = NULL;
-    int rc = 0;
-    for (char *word = strtok_r (list, " ", &state); word && !rc;
-         word = strtok_r (NULL, " ", &state)) {
+    for (char *word = strtok_r (list, " ", &state); word; word = strtok_r (NULL, " ", &state)) {
         const uint8_t *key = connect_server_key (options, self->streams.count + nodes->count);
         if (derive && (key || !options->certificate))
             broadcast_add (nodes, (bytes_t){0}, word, key);
-        else
-            rc = s_add (self, word, key) ? 0 : -1;
+        else if (!s_add (self, word, key))
+            return COMMAND_USAGE;
     }
-    free (list);
-    return rc ? COMMAND_USAGE : COMMAND_DONE;
+    return COMMAND_DONE;
 }
 
 /*  Whether the topic matches exactly. A subscription also passes topics that only begin with it. */
@@ -136,28 +138,23 @@ static void s_choose_form (listener_t *self)
 static void s_print (const listener_t *self, bytes_t topic, bytes_t body)
 {
     const options_t *options = self->options;
-    json_t *event = NULL;
+    json_auto_t *event = NULL;
     if (!skim_check (body, LIMIT_NESTING_DEPTH, LIMIT_REQUEST_ITEMS))
         event = print_json (body);
     if (!json_is_object (event)) {
         command_say ("ignored a malformed event");
-        json_decref (event);
         return;
     }
-    char *name = print_text (topic, true);
+    AUTO_FREE char *name = print_text (topic, true);
     json_object_set_new (event, "topic", json_string (name));
-    free (name);
     if (options->json)
-        print_json_line (event, stdout, 0);
-    else {
-        if (self->digest)
-            event_digest_add (self->digest, event, clock_now_ms ());
-        else if (options_given (options, "--short"))
-            event_print_short (event);
-        else
-            event_print (event);
-        json_decref (event);
-    }
+        print_json_line (json_incref (event), stdout, 0);
+    else if (self->digest)
+        event_digest_add (self->digest, event, clock_now_ms ());
+    else if (options_given (options, "--short"))
+        event_print_short (event);
+    else
+        event_print (event);
     fflush (stdout);
 }
 
@@ -210,7 +207,7 @@ static bool s_is_denied (const listener_t *self)
 static bool s_wait (const listener_t *self, int signals, int max_ms)
 {
     enum { SIGNALS, READER, STREAMS };
-    struct pollfd *items = memory_new (STREAMS + self->streams.count, sizeof *items);
+    AUTO_FREE struct pollfd *items = memory_new (STREAMS + self->streams.count, sizeof *items);
     items[SIGNALS] = (struct pollfd){.fd = signals, .events = POLLIN};
     items[READER] = (struct pollfd){.fd = signals < 0 ? -1 : STDOUT_FILENO};
     for (size_t i = 0; i < self->streams.count; i++) {
@@ -221,9 +218,7 @@ static bool s_wait (const listener_t *self, int signals, int max_ms)
             max_ms = STREAM_TICK_MS;
     }
     poll (items, STREAMS + self->streams.count, max_ms);
-    bool ends = items[SIGNALS].revents || items[READER].revents;
-    free (items);
-    return ends;
+    return items[SIGNALS].revents || items[READER].revents;
 }
 
 /*  Waits for the first connection, so that a wrong endpoint causes an error. */
@@ -292,30 +287,28 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     (void) client;
     if (!event_topics (options))
         return COMMAND_USAGE;
-    listener_t self = {.options = options, .streams.nodes.options = options};
+    AUTO (s_clear) listener_t self = {.options = options, .streams.nodes.options = options};
     s_choose_form (&self);
     broadcast_t *nodes = &self.streams.nodes;
     bool all = options_given (options, "--all");
     command_exit_t result = all ? s_list_members (nodes) : s_list_given (&self, nodes);
-    if (result == COMMAND_DONE && s_add_nodes (&self, nodes))
-        result = COMMAND_USAGE;
+    if (result != COMMAND_DONE)
+        return result;
+    if (s_add_nodes (&self, nodes))
+        return COMMAND_USAGE;
     if (!all)
         broadcast_clear (nodes);
-    if (result == COMMAND_DONE && self.streams.count == 0) {
+    if (self.streams.count == 0) {
         command_say ("no endpoint was given; give --monitor the address from the node's setting "
                      "listen/monitor");
-        result = COMMAND_USAGE;
+        return COMMAND_USAGE;
     }
-    if (result == COMMAND_DONE)
-        result = s_wait_connected (&self);
-    if (result == COMMAND_DONE) {
-        int signals = interrupt_open (0);
-        result = s_follow (&self, signals);
-        close (signals);
-    }
-    event_digest_destroy (&self.digest);
-    stream_set_clear (&self.streams);
-    free (self.why);
+    result = s_wait_connected (&self);
+    if (result != COMMAND_DONE)
+        return result;
+    int signals = interrupt_open (0);
+    result = s_follow (&self, signals);
+    close (signals);
     return result;
 }
 

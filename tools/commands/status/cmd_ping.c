@@ -1,10 +1,10 @@
 /*  cmd_ping.c - `cartwheel ping`: which nodes answer, how fast, and with which version. */
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "tools/cli/broadcast.h"
 #include "tools/cli/command.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 typedef struct {
@@ -36,7 +36,7 @@ static void s_add (answers_t *self, const answer_t *pong, uint64_t took_us, byte
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     static const char *const titles[] = {"NODE", "VERSION", ">MS", "CLIENT", NULL};
-    answer_t pong, view;
+    AUTO (answer_clear) answer_t pong = {0}, view = {0};
     uint64_t began_us = clock_now_us ();
     command_exit_t result = command_ask (&pong, client, "ping", NULL);
     uint64_t took_us = clock_now_us () - began_us;
@@ -45,7 +45,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     answers_t answers = {.list = json_array ()};
     table_begin (&answers.table, titles);
     answer_ask (&view, client, "status", NULL);
-    broadcast_t all = {.options = options};
+    AUTO (broadcast_clear) broadcast_t all = {.options = options};
     broadcast_update (&all, &view.status, false);
     broadcast_run (&all, "ping", BROADCAST_BRIEF_MS);
     for (size_t i = 0; i < all.count; i++) {
@@ -61,9 +61,6 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         table_print (&answers.table, stdout);
     table_end (&answers.table);
     json_decref (answers.list);
-    broadcast_clear (&all);
-    answer_clear (&view);
-    answer_clear (&pong);
     return COMMAND_DONE;
 }
 

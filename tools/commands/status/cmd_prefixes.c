@@ -1,10 +1,10 @@
 /*  cmd_prefixes.c - `cartwheel prefixes`: which prefixes fill the disk. */
-#include <stdlib.h>
 
 #include "messages/memory.h"
 #include "prefix_sample.h"
 #include "tools/cli/command.h"
 #include "tools/cli/key.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 static uint64_t s_figure (const json_t *object, const char *name)
@@ -35,11 +35,10 @@ static void s_print (const json_t *result)
     const json_t *rows = json_object_get (result, "prefixes");
     const json_t *others = json_object_get (result, "others");
     const json_t *total = json_object_get (result, "total");
-    char *keys = print_count (s_figure (result, "sampled"), "key");
+    AUTO_FREE char *keys = print_count (s_figure (result, "sampled"), "key");
     printf ("This is an estimate from %s, which is %.3g %% of all. Sizes are of one replica, "
             "uncompressed.\n\n",
             keys, 100 * json_number_value (json_object_get (result, "share")));
-    free (keys);
     table_t table;
     table_begin (&table, (const char *const[]){"PREFIX", ">DATABASE", ">KEYS", ">SIZE", ">SHARE",
                                                ">NEVER EXPIRES", NULL});
@@ -65,7 +64,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
          scoped = options_given (options, "--database");
     unsigned database = options_number (options, "--database");
     uint8_t room[LIMIT_KEY_BYTES];
-    bytes_t prefix = key_read (text ? text : "");
+    AUTO (bytes_clear) bytes_t prefix = key_read (text ? text : "");
     const prefix_sample_options_t sample = {
         .prefix = scoped && prefix.size <= LIMIT_KEY_BYTES
                       ? redis_layout_prefix (room, database, prefix)
@@ -74,16 +73,14 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         .max_keys = counted ? options_number (options, "--sample") : PREFIX_SAMPLE_COUNT,
         .max_ms = counted ? UINT64_MAX : PREFIX_SAMPLE_MS};
     key_warn_of_patterns (options);
-    json_t *result;
+    json_auto_t *result = NULL;
     cw_status_t status = prefix_sample_run (client, &sample, &result);
-    bytes_clear (&prefix);
     if (status != CW_OK)
         return command_fail (client, status);
     if (options->json)
         print_json_line (json_incref (result), stdout, 2);
     else
         s_print (result);
-    json_decref (result);
     return COMMAND_DONE;
 }
 

@@ -8,6 +8,7 @@
 #include "tools/cli/command.h"
 #include "health.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 typedef struct {
@@ -20,6 +21,12 @@ typedef struct {
     double weight;    /* of the shown nodes */
     bool *shown;      /* of each node: the reply has the slots of its region */
 } tally_ring_t;
+
+static void s_clear (tally_ring_t *tally)
+{
+    free (tally->slots);
+    free (tally->shown);
+}
 
 /*  Whether the node should hold slots. A leaving node hands them over. */
 static bool s_stays (const ring_node_t *node)
@@ -117,7 +124,7 @@ static void s_print_nodes (const tally_ring_t *tally)
     double fullest = 0;
     uint64_t max = 0;
     size_t staying_nodes = 0;
-    const ring_node_t **sorted = s_sort (tally);
+    AUTO_FREE const ring_node_t **sorted = s_sort (tally);
     for (size_t at = 0; sorted[at]; at++) {
         const ring_node_t *node = sorted[at];
         size_t i = (size_t) (node - tally->rings->nodes.items);
@@ -136,7 +143,6 @@ static void s_print_nodes (const tally_ring_t *tally)
         table_add (&table,
                    node->version.size ? print_text (node->version, false) : memory_string ("-"));
     }
-    free (sorted);
     table_print (&table, stdout);
     table_end (&table);
     double mean = staying_nodes ? (double) tally->total / (double) staying_nodes : 0;
@@ -148,7 +154,7 @@ static void s_print_nodes (const tally_ring_t *tally)
 static void s_print_zones (const tally_ring_t *tally)
 {
     const ring_reply_t *rings = tally->rings;
-    const ring_node_t **sorted = s_sort (tally);
+    AUTO_FREE const ring_node_t **sorted = s_sort (tally);
     for (size_t i = 0; sorted[i]; i++) {
         bytes_t zone = sorted[i]->zone;
         size_t first = 0;
@@ -163,12 +169,10 @@ static void s_print_zones (const tally_ring_t *tally)
                 nodes++;
                 slots += tally->slots[sorted[j] - rings->nodes.items];
             }
-        char *name = zone.size ? print_text (zone, false) : memory_string ("(none)");
+        AUTO_FREE char *name = zone.size ? print_text (zone, false) : memory_string ("(none)");
         printf ("zone %s: %zu node%s, %" PRIu64 " slots\n", name, nodes, nodes == 1 ? "" : "s",
                 slots);
-        free (name);
     }
-    free (sorted);
     if (tally->crowded)
         printf ("%" PRIu64 " partitions have two replicas in one zone\n", tally->crowded);
 }
@@ -183,28 +187,26 @@ static void s_print_regions (const tally_ring_t *tally)
             first++;
         if (first != node || node->region.size == 0)
             continue;
-        char *name = print_text (node->region, false), *client = print_word (node->client);
+        AUTO_FREE char *name = print_text (node->region, false),
+                       *client = print_word (node->client);
         if (tally->shown[i])
             printf ("region %s: shown above\n", name);
         else if (bytes_equal (node->region, tally->rings->region))
             printf ("region %s: no replicas\n", name);
         else
             printf ("region %s: see `cartwheel --node %s ring`\n", name, client);
-        free (name);
-        free (client);
     }
 }
 
 /*  While n changes, the ring has the largest n of any partition, and only `status` the least. */
 static command_exit_t s_print (const ring_reply_t *rings, const status_reply_t *status)
 {
+    AUTO (s_clear)
     tally_ring_t tally = {.rings = rings, .n = status->steps > 0 ? status->n : rings->n};
     tally.slots = memory_new (rings->nodes.count, sizeof *tally.slots);
-    if (routing_table_each_partition (rings, s_count_partition, &tally)) {
-        free (tally.slots);
+    if (routing_table_each_partition (rings, s_count_partition, &tally))
         return command_fail_reply ("`owners` has an invalid index");
-    }
-    char *cluster = print_text (rings->cluster, false);
+    AUTO_FREE char *cluster = print_text (rings->cluster, false);
     printf ("cluster %s, ring version %" PRIu64 ": %" PRIu32 " partitions, n = %" PRIu32
             ", r = %" PRIu32 ", w = %" PRIu32 ", %" PRIu64 " slots, %" PRIu64 " of them vacant",
             cluster, rings->version, rings->partitions, rings->n, rings->r, rings->w,
@@ -212,37 +214,30 @@ static command_exit_t s_print (const ring_reply_t *rings, const status_reply_t *
     if (status->steps > 0)
         health_note_replicas (stdout, status);
     puts ("\n");
-    free (cluster);
     s_choose (&tally);
     s_print_nodes (&tally);
     s_print_zones (&tally);
     s_print_regions (&tally);
-    free (tally.shown);
-    free (tally.slots);
     return COMMAND_DONE;
 }
 
 static command_exit_t s_show (const ring_reply_t *rings, cw_client_t *client)
 {
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     answer_ask (&answer, client, "status", NULL);
-    command_exit_t result = s_print (rings, &answer.status);
-    answer_clear (&answer);
-    return result;
+    return s_print (rings, &answer.status);
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     command_exit_t result = command_ask (&answer, client, "ring", NULL);
-    if (result == COMMAND_DONE) {
-        if (options->json)
-            print_json_reply (answer.frame);
-        else
-            result = s_show (&answer.ring, client);
-    }
-    answer_clear (&answer);
-    return result;
+    if (result != COMMAND_DONE)
+        return result;
+    if (!options->json)
+        return s_show (&answer.ring, client);
+    print_json_reply (answer.frame);
+    return COMMAND_DONE;
 }
 
 const command_t command_ring = {

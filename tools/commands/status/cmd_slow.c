@@ -1,9 +1,9 @@
 /*  cmd_slow.c - `cartwheel slow`: the slowest requests of all nodes, and where their time went. */
-#include <stdlib.h>
 
 #include "event_text.h"
 #include "slow_list.h"
 #include "tools/cli/command.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define INDENT "          "
@@ -30,9 +30,8 @@ static void s_print_receipt (json_t *request)
 
 static void s_print_request (json_t *request, bool explains)
 {
-    char *time = print_time (event_number (request, "time"));
+    AUTO_FREE char *time = print_time (event_number (request, "time"));
     printf ("%5.0f ms  %s  %s  ", s_ms (request, "took"), time, event_field (request, "node"));
-    free (time);
     if (!json_object_get (request, "op"))
         printf ("pause");
     else if (!json_object_get (request, "key"))
@@ -83,7 +82,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     slow_list_filter_t filter = {.max_count = options_number (options, "--limit")};
     if (!event_since (options, &filter.since_ms))
         return COMMAND_USAGE;
-    json_t *list;
+    json_auto_t *list = NULL;
     cw_status_t status = slow_list_gather (options, client, filter, &list);
     if (status != CW_OK)
         return command_fail (client, status);
@@ -92,9 +91,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         print_json_line (json_incref (list), stdout, 2);
     else
         s_print (list, options_given (options, "--explain") > 0);
-    command_exit_t result = event_number (list, "nodes") > 0 ? COMMAND_DONE : COMMAND_REFUSED;
-    json_decref (list);
-    return result;
+    return event_number (list, "nodes") > 0 ? COMMAND_DONE : COMMAND_REFUSED;
 }
 
 static const option_t s_options[] = {

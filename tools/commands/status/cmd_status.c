@@ -20,6 +20,7 @@
 #include "shard_note.h"
 #include "tools/cli/region_report.h"
 #include "tools/cli/broadcast.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "warnings.h"
 
@@ -81,10 +82,9 @@ static void s_print_transfers (const status_reply_t *status)
         const transfer_t *transfer = &status->transfers.items[i];
         table_add (&table, print_format ("%" PRIu32, transfer->partition));
         table_add (&table, print_format ("%" PRIu32, transfer->slot));
-        char *waits = print_text (transfer->waits, false);
+        AUTO_FREE char *waits = print_text (transfer->waits, false);
         table_add (&table, transfer->waits.size ? print_format ("waits for %s", waits)
                                                 : print_text (transfer->from, false));
-        free (waits);
         table_add (&table, print_text (transfer->to, false));
         table_add (&table, print_text (transfer->phase, false));
         table_add (&table, print_format ("%" PRIu64, transfer->done));
@@ -123,13 +123,12 @@ static warnings_t s_warn_of_asides (const replies_t *replies)
         const status_reply_t *status = &replies->items[i].status;
         if (status->asides == 0)
             continue;
-        char *folders = print_count (status->asides, "folder");
+        AUTO_FREE char *folders = print_count (status->asides, "folder");
         warnings_add (&warnings,
                       print_format ("%.*s has set aside %s (aside-* in its data folder), which may "
                                     "have writes that the cluster lacks; see "
                                     "recovery.md#quarantined-data",
                                     PRINT_RUN (status->node), folders));
-        free (folders);
     }
     return warnings;
 }
@@ -147,11 +146,12 @@ static void s_print (status_reply_t *status, const findings_t *findings)
     const replies_t *replies = findings->replies;
     if (status->members.count)
         qsort (status->members.items, status->members.count, sizeof (member_status_t), s_by_name);
-    char *summary = catch_up_summary (status, replies), *node = print_text (status->node, false);
-    char *keys = print_count (status->keys, "key");
-    char *hints = print_count (status->hints, "hint");
-    char *transfers = print_count (status->transfers.count, "transfer");
-    char *scrubbed = status->scrubbed > 0 ? print_time (status->scrubbed * 1000) : NULL;
+    AUTO_FREE char *summary = catch_up_summary (status, replies),
+                   *node = print_text (status->node, false);
+    AUTO_FREE char *keys = print_count (status->keys, "key");
+    AUTO_FREE char *hints = print_count (status->hints, "hint");
+    AUTO_FREE char *transfers = print_count (status->transfers.count, "transfer");
+    AUTO_FREE char *scrubbed = status->scrubbed > 0 ? print_time (status->scrubbed * 1000) : NULL;
     s_print_health (findings->health, summary);
     printf ("as %s sees it: up for %" PRIu64 " s, ring version %" PRIu64
             ", about %s %s, %s for others, %s%s%s\n",
@@ -167,12 +167,6 @@ static void s_print (status_reply_t *status, const findings_t *findings)
     warnings_print (settings_note_collect (replies), stdout);
     shard_note_print (stdout, status, replies);
     putchar ('\n');
-    free (scrubbed);
-    free (summary);
-    free (node);
-    free (keys);
-    free (hints);
-    free (transfers);
     if (status->regions.count > 1) {
         region_report_print (findings->regions);
         putchar ('\n');
@@ -195,20 +189,16 @@ static void s_print_time (const status_reply_t *status, cw_client_t *client)
     }
     const member_status_t *awaited = replacement_find_awaited (status);
     if (awaited) {
-        char *name = print_word (awaited->name);
+        AUTO_FREE char *name = print_word (awaited->name);
         printf ("\ntime remaining: unknown, until %s is back or removed\n", name);
-        free (name);
         return;
     }
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     if (!moves || status->rate == 0 || answer_ask (&answer, client, "plan", NULL) != CW_OK)
         return;
-    char *time = print_duration (answer.plan.seconds), *rate = print_bytes (status->rate);
+    AUTO_FREE char *time = print_duration (answer.plan.seconds), *rate = print_bytes (status->rate);
     if (answer.plan.seconds > 0)
         printf ("\ntime remaining: about %s at %s per second (repair/rate)\n", time, rate);
-    free (time);
-    free (rate);
-    answer_clear (&answer);
 }
 
 /*  Prints the node's reply, with the health and with what the other members have added. */
@@ -269,12 +259,12 @@ static bool s_passes (const options_t *options, const status_reply_t *status)
 static bool s_show (const options_t *options, cw_client_t *client, answer_t *own)
 {
     status_reply_t *status = &own->status;
-    replies_t replies = s_ask_members (options, status);
+    AUTO (replies_clear) replies_t replies = s_ask_members (options, status);
     replies_lead (&replies, own);
     region_rows_t regions = region_report_merge (status, &replies);
-    char *judged, *lags = region_report_lags (regions);
+    AUTO_FREE char *judged = NULL, *lags = region_report_lags (regions);
     catch_up_judge (status, &replies, &judged);
-    char *health = print_format ("%s%s", judged, lags);
+    AUTO_FREE char *health = print_format ("%s%s", judged, lags);
     const findings_t findings = {own, &replies, regions, health};
     if (options->json)
         s_print_json (&findings);
@@ -282,11 +272,7 @@ static bool s_show (const options_t *options, cw_client_t *client, answer_t *own
         s_print (status, &findings);
         s_print_time (status, client);
     }
-    free (health);
-    free (judged);
-    free (lags);
     free (regions.items);
-    replies_clear (&replies);
     return s_passes (options, status);
 }
 
@@ -297,11 +283,10 @@ static void s_explain (const status_reply_t *status, const cw_client_t *client, 
     if (now_ms < *due_ms)
         return;
     *due_ms = now_ms + SAY_MS;
-    char *health = NULL;
+    AUTO_FREE char *health = NULL;
     if (status)
         health_judge (status, &health);
     command_say ("waiting: %s", health ? health : cw_error (client));
-    free (health);
 }
 
 /*  Polls until all keys can be read and written, or the time-out passes. */
@@ -309,7 +294,7 @@ static command_exit_t s_wait (const options_t *options, cw_client_t *client)
 {
     uint64_t said_ms = 0, end_ms = clock_now_ms () + (uint64_t) options->timeout_ms;
     for (;;) {
-        answer_t answer;
+        AUTO (answer_clear) answer_t answer = {0};
         bool told = answer_ask (&answer, client, "status", NULL) == CW_OK;
         bool served = told && s_passes (options, &answer.status);
         bool over = options_given (options, "--timeout") && clock_now_ms () >= end_ms;
@@ -319,7 +304,6 @@ static command_exit_t s_wait (const options_t *options, cw_client_t *client)
             s_show (options, client, &answer);
         else
             command_say ("%s", cw_error (client));
-        answer_clear (&answer);
         if (served || over)
             return served ? COMMAND_DONE : COMMAND_LATE;
         poll (NULL, 0, AGAIN_MS);
@@ -330,12 +314,11 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     if (options_given (options, "--wait"))
         return s_wait (options, client);
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     command_exit_t result = command_ask (&answer, client, "status", NULL);
     if (result == COMMAND_DONE && !s_show (options, client, &answer) &&
         (options_given (options, "--check") || options_given (options, "--ready")))
         result = COMMAND_REFUSED;
-    answer_clear (&answer);
     return result;
 }
 

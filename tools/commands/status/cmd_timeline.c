@@ -11,6 +11,7 @@
 #include "tools/cli/command.h"
 #include "event_text.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
 
@@ -30,6 +31,16 @@ typedef struct {
     size_t count;
     json_t *missing; /* names of members that did not answer */
 } timeline_t;
+
+static void s_clear (timeline_t *self)
+{
+    for (size_t i = 0; i < self->count; i++) {
+        json_decref (self->entries[i].event);
+        json_decref (self->entries[i].fold);
+    }
+    free (self->entries);
+    json_decref (self->missing);
+}
 
 /*  Whether to show the topic. `stats` has forty fields, so text output has it only on request. */
 static bool s_wanted (const options_t *options, const char *topic)
@@ -61,8 +72,8 @@ static void s_add (timeline_t *self, json_t *events)
 static void s_take (timeline_t *self, const callee_t *member)
 {
     const contact_t *contact = &member->contact;
-    char *name = print_text (bytes_text (member->name), true);
-    json_t *events = member->answered ? print_json (contact->answer.events.events) : NULL;
+    AUTO_FREE char *name = print_text (bytes_text (member->name), true);
+    json_auto_t *events = member->answered ? print_json (contact->answer.events.events) : NULL;
     if (!member->answered) {
         command_say ("cannot get the events of %s: %s", name,
                      contact->client ? cw_error (contact->client)
@@ -72,15 +83,13 @@ static void s_take (timeline_t *self, const callee_t *member)
         command_say ("%s has more than %u events in that time; only the newest are shown", name,
                      LIMIT_KEYS_COUNT);
     s_add (self, events);
-    json_decref (events);
-    free (name);
 }
 
 /*  Collects the members' events. A node dates events by its own clock, so an age in `since` is
  *  subtracted from the time in that node's `stats`. */
 static command_exit_t s_ask (timeline_t *self, const status_reply_t *view, const char *since)
 {
-    broadcast_t all = {.options = self->options};
+    AUTO (broadcast_clear) broadcast_t all = {.options = self->options};
     broadcast_update (&all, view, true);
     if (since)
         broadcast_run (&all, "stats", (uint32_t) self->options->timeout_ms);
@@ -95,11 +104,11 @@ static command_exit_t s_ask (timeline_t *self, const status_reply_t *view, const
     }
     broadcast_run (&all, "events", (uint32_t) self->options->timeout_ms);
     const cw_client_t *refuser = broadcast_refuser (&all);
-    command_exit_t result = refuser ? command_fail (refuser, CW_FORBIDDEN) : COMMAND_DONE;
-    for (size_t i = 0; i < all.count && !refuser; i++)
+    if (refuser)
+        return command_fail (refuser, CW_FORBIDDEN);
+    for (size_t i = 0; i < all.count; i++)
         s_take (self, all.members[i]);
-    broadcast_clear (&all);
-    return result;
+    return COMMAND_DONE;
 }
 
 static int s_by_time (const void *left, const void *right)
@@ -115,49 +124,45 @@ static int s_by_time (const void *left, const void *right)
 /*  The log line that accompanies the event, after the node's name, or NULL. The caller frees it. */
 static char *s_said (json_t *event)
 {
-    char *words = event_log_words (event);
-    char *said = words ? print_format ("%s %s", event_field (event, "node"), words) : NULL;
-    free (words);
-    return said;
+    AUTO_FREE char *words = event_log_words (event);
+    return words ? print_format ("%s %s", event_field (event, "node"), words) : NULL;
 }
 
 /*  Drops log lines that repeat an event of another topic. */
 static void s_drop_repeated (timeline_t *self)
 {
-    json_t *said = json_object ();
+    json_auto_t *said = json_object ();
     for (size_t i = 0; i < self->count; i++) {
-        char *words = s_said (self->entries[i].event);
+        AUTO_FREE char *words = s_said (self->entries[i].event);
         if (words)
             json_object_set_new (said, words, json_true ());
-        free (words);
     }
     for (size_t i = 0; i < self->count; i++) {
         json_t *event = self->entries[i].event;
-        char *words =
+        AUTO_FREE char *words =
             print_format ("%s %s", event_field (event, "node"), event_field (event, "message"));
         self->entries[i].hidden =
             !strcmp (event_field (event, "topic"), "log") && json_object_get (said, words);
-        free (words);
     }
-    json_decref (said);
 }
 
 /*  Folds the transfers of one direction and phase into a single line, since slots move by the
  *  hundred. The line stands at the first one's place, and has their number and duration. */
 static void s_fold_transfers (timeline_t *self)
 {
-    json_t *folds = json_object (); /* the open line of each direction and phase */
+    json_auto_t *folds = json_object (); /* the open line of each direction and phase */
     for (size_t i = 0; i < self->count; i++) {
         entry_t *entry = &self->entries[i];
         json_t *event = entry->event;
         if (strcmp (event_field (event, "topic"), "transfer") != 0)
             continue;
-        char *way =
+        AUTO_FREE char *way =
             print_format ("%s %s %s %s", event_field (event, "node"), event_field (event, "phase"),
                           event_field (event, "from"), event_field (event, "to"));
-        char *slot = print_format ("%" JSON_INTEGER_FORMAT " %" JSON_INTEGER_FORMAT,
-                                   json_integer_value (json_object_get (event, "partition")),
-                                   json_integer_value (json_object_get (event, "slot")));
+        AUTO_FREE char *slot =
+            print_format ("%" JSON_INTEGER_FORMAT " %" JSON_INTEGER_FORMAT,
+                          json_integer_value (json_object_get (event, "partition")),
+                          json_integer_value (json_object_get (event, "slot")));
         json_t *fold = json_object_get (folds, way);
         entry->hidden =
             fold && entry->time_ms - json_integer_value (json_object_get (fold, "last")) <= FOLD_MS;
@@ -168,10 +173,7 @@ static void s_fold_transfers (timeline_t *self)
         }
         json_object_set_new (fold, "last", json_integer (entry->time_ms));
         json_object_set_new (json_object_get (fold, "slots"), slot, json_true ());
-        free (way);
-        free (slot);
     }
-    json_decref (folds);
 }
 
 /*  Prints an event, or a line of folded events. */
@@ -182,7 +184,7 @@ static void s_print_entry (const entry_t *entry)
         event_print (entry->event);
         return;
     }
-    json_t *line = json_copy (entry->event);
+    json_auto_t *line = json_copy (entry->event);
     json_int_t first = json_integer_value (json_object_get (entry->fold, "first"));
     json_int_t last = json_integer_value (json_object_get (entry->fold, "last"));
     static const char *const single[] = {"partition", "slot", "done", "total"};
@@ -191,7 +193,6 @@ static void s_print_entry (const entry_t *entry)
     json_object_set_new (line, "slots", json_integer ((json_int_t) json_object_size (slots)));
     json_object_set_new (line, "seconds", json_real ((double) (last - first) / 1e3));
     event_print (line);
-    json_decref (line);
 }
 
 static void s_print (timeline_t *self)
@@ -202,7 +203,7 @@ static void s_print (timeline_t *self)
         s_drop_repeated (self);
         s_fold_transfers (self);
     }
-    json_t *events = json_array ();
+    json_auto_t *events = json_array ();
     for (size_t i = 0; i < self->count; i++)
         if (self->options->json)
             json_array_append (events, self->entries[i].event);
@@ -211,12 +212,10 @@ static void s_print (timeline_t *self)
     if (self->options->json)
         print_json_line (json_pack ("{s:O,s:O}", "events", events, "missing", self->missing),
                          stdout, 2);
-    json_decref (events);
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    timeline_t self = {.options = options};
     if (!event_topics (options))
         return COMMAND_USAGE;
     const char *since = options_text (options, "--since");
@@ -227,21 +226,14 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
             command_say ("the timeline keeps no slow requests; use `cartwheel slow`");
             return COMMAND_USAGE;
         }
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     command_exit_t result = command_ask (&answer, client, "status", NULL);
-    if (result == COMMAND_DONE) {
-        self.missing = json_array ();
-        result = s_ask (&self, &answer.status, since);
-        if (result == COMMAND_DONE)
-            s_print (&self);
-        for (size_t i = 0; i < self.count; i++) {
-            json_decref (self.entries[i].event);
-            json_decref (self.entries[i].fold);
-        }
-        free (self.entries);
-        json_decref (self.missing);
-    }
-    answer_clear (&answer);
+    if (result != COMMAND_DONE)
+        return result;
+    AUTO (s_clear) timeline_t self = {.options = options, .missing = json_array ()};
+    result = s_ask (&self, &answer.status, since);
+    if (result == COMMAND_DONE)
+        s_print (&self);
     return result;
 }
 

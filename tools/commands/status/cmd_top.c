@@ -17,6 +17,7 @@
 #include "catch_up.h"
 #include "key_ranking.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/cli/node_view.h"
 #include "messages/utf8.h"
@@ -62,6 +63,16 @@ static void s_clear_nodes (node_t *nodes, size_t count)
     free (nodes);
 }
 
+static void s_clear (top_t *self)
+{
+    broadcast_clear (&self->all);
+    cw_destroy (&self->client);
+    s_clear_nodes (self->nodes, self->count);
+    key_ranking_clear (&self->ranking);
+    free (self->health);
+    free (self->summary);
+}
+
 /*  Sets the rates since the previous reply, unless a restart has reset the node's statistics. */
 static void s_note_rates (node_t *node, const stats_reply_t *last)
 {
@@ -83,7 +94,7 @@ static void s_note_rates (node_t *node, const stats_reply_t *last)
 static void s_take (top_t *self, const status_reply_t *status)
 {
     node_t *nodes = memory_new (status->members.count, sizeof *nodes);
-    replies_t replies = {0};
+    AUTO (replies_clear) replies_t replies = {0};
     size_t count = 0;
     broadcast_update (&self->all, status, true);
     broadcast_run (&self->all, "stats", BROADCAST_BRIEF_MS);
@@ -116,22 +127,19 @@ static void s_take (top_t *self, const status_reply_t *status)
     catch_up_judge (status, &replies, &self->health);
     free (self->summary);
     self->summary = catch_up_summary (status, &replies);
-    replies_clear (&replies);
 }
 
 /*  Makes a client of all members, so that the display survives a failure of the given node. */
 static void s_widen (top_t *self)
 {
     const options_t *options = self->options;
-    char *all = memory_string (options->endpoints);
+    AUTO_FREE char *all = memory_string (options->endpoints);
     size_t count = options->server_keys_count;
-    cw_certificate_t *keys = memory_new (count + self->count, sizeof *keys);
+    AUTO_FREE cw_certificate_t *keys = memory_new (count + self->count, sizeof *keys);
     if (count > 0)
         memcpy (keys, options->server_keys, count * sizeof *keys);
     for (size_t i = 0; i < self->count; i++) {
-        char *longer = print_format ("%s %s", all, self->nodes[i].contact->endpoint);
-        free (all);
-        all = longer;
+        print_append (&all, " %s", self->nodes[i].contact->endpoint);
         keys[count++] = self->nodes[i].contact->key;
     }
     self->client = connect_cluster (&(options_t){.endpoints = all,
@@ -143,14 +151,12 @@ static void s_widen (top_t *self)
                                                  .directory = options->directory});
     if (self->count > 0)
         cluster_check_expect (self->client, bytes_text (self->nodes[0].contact->cluster_id));
-    free (keys);
-    free (all);
 }
 
 static command_exit_t s_look (top_t *self, cw_client_t *client)
 {
     cw_client_t *asked = self->client ? self->client : client;
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     cw_status_t status = answer_ask (&answer, asked, "status", NULL);
     if (status != CW_OK && self->client) { /* the screen has no room for a separate error message */
         free (self->health);
@@ -162,11 +168,9 @@ static command_exit_t s_look (top_t *self, cw_client_t *client)
         self->summary[0] = '\0';
         return COMMAND_REFUSED;
     }
-    command_exit_t result = status == CW_OK ? COMMAND_DONE : command_fail (asked, status);
-    if (result != COMMAND_DONE)
-        return result;
+    if (status != CW_OK)
+        return command_fail (asked, status);
     s_take (self, &answer.status);
-    answer_clear (&answer);
     const cw_client_t *refuser = self->client ? NULL : broadcast_refuser (&self->all);
     if (refuser)
         return command_fail (refuser, CW_FORBIDDEN);
@@ -375,9 +379,8 @@ static void s_print_json (const top_t *self)
         json_array_append_new (nodes, json);
     }
     json_t *all = json_pack ("{s:s,s:o}", "health", self->health, "nodes", nodes);
-    json_t *ranking = key_ranking_json (&self->ranking);
+    json_auto_t *ranking = key_ranking_json (&self->ranking);
     json_object_update (all, ranking);
-    json_decref (ranking);
     print_json_line (all, stdout, 2);
 }
 
@@ -385,7 +388,7 @@ static void s_print_json (const top_t *self)
 
 static void s_draw (top_t *self, const screen_t *screen)
 {
-    char *text = NULL;
+    AUTO_FREE char *text = NULL;
     size_t size;
     FILE *file = open_memstream (&text, &size);
     if (!file)
@@ -396,7 +399,6 @@ static void s_draw (top_t *self, const screen_t *screen)
     for (size_t i = 0; i < self->count && i < 63; i++)
         bad |= (uint64_t) !self->nodes[i].replied << (i + 1);
     screen_draw (screen, text, self->keys_only ? UINT_MAX : title, (unsigned) self->count + 2, bad);
-    free (text);
 }
 
 static void s_press (top_t *self, int key)
@@ -427,28 +429,24 @@ static void s_follow (top_t *self, screen_t *screen)
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    top_t self = {.options = options, .all.options = options, .sort = 'n'};
-    screen_t screen;
+    AUTO (s_clear) top_t self = {.options = options, .all.options = options, .sort = 'n'};
     command_exit_t result = s_look (&self, client);
-    if (result == COMMAND_DONE && !options->json && screen_open (&screen) == 0) {
+    if (result != COMMAND_DONE)
+        return result;
+    screen_t screen;
+    if (!options->json && screen_open (&screen) == 0) {
         s_follow (&self, &screen);
         screen_close (&screen);
-    } else if (result == COMMAND_DONE) {
-        poll (NULL, 0, LOOK_MS);
-        result = s_look (&self, client);
-        if (result != COMMAND_DONE)
-            command_say ("%s", self.health);
-        else if (options->json)
-            s_print_json (&self);
-        else
-            s_print (&self, false, stdout);
+        return COMMAND_DONE;
     }
-    broadcast_clear (&self.all);
-    cw_destroy (&self.client);
-    s_clear_nodes (self.nodes, self.count);
-    key_ranking_clear (&self.ranking);
-    free (self.health);
-    free (self.summary);
+    poll (NULL, 0, LOOK_MS);
+    result = s_look (&self, client);
+    if (result != COMMAND_DONE)
+        command_say ("%s", self.health);
+    else if (options->json)
+        s_print_json (&self);
+    else
+        s_print (&self, false, stdout);
     return result;
 }
 

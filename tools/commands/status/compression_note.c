@@ -1,10 +1,10 @@
 /*  compression_note.c - see compression_note.h. */
 #include "compression_note.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "tools/cli/node_view.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 /*  Returns that object, which may be empty. One shard with such records counts for its node. */
@@ -16,20 +16,18 @@ static json_t *s_collect (const replies_t *replies)
         if (!status->compressed)
             continue;
         const member_status_t *own = node_view_own (status);
-        char *name = print_text (own ? node_view_name (own) : status->node, false);
+        AUTO_FREE char *name = print_text (own ? node_view_name (own) : status->node, false);
         json_object_set_new (nodes, name,
                              json_string (status->compression.size > 0 ? "zstd" : "none"));
-        free (name);
     }
     return nodes;
 }
 
 void compression_note_add (json_t *document, const replies_t *replies)
 {
-    json_t *nodes = s_collect (replies);
+    json_auto_t *nodes = s_collect (replies);
     if (json_object_size (nodes) > 0)
         json_object_set (document, "compressed_nodes", nodes);
-    json_decref (nodes);
 }
 
 /*  Prints the names of the nodes that have this setting between two texts, if there are any. */
@@ -47,10 +45,9 @@ static void s_print (FILE *out, json_t *nodes, const char *setting, const char *
 
 void compression_note_print (FILE *out, const replies_t *replies)
 {
-    json_t *nodes = s_collect (replies);
+    json_auto_t *nodes = s_collect (replies);
     s_print (out, nodes, "zstd", "compression: zstd on ",
              ", so the way back to 0.14.0 is closed there");
     s_print (out, nodes, "none", "compression: turned off on ",
              ", but the way back to 0.14.0 is closed until you run `cartwheel compact` there");
-    json_decref (nodes);
 }

@@ -8,6 +8,7 @@
 #include "event_sentence.h"
 #include "event_text.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define MAX_LINES_COUNT 256u    /* that are held; one more prints them all */
@@ -114,13 +115,11 @@ static void s_print_line (event_digest_t *self, const line_t *line, bool ends)
     /* A sum was held for longer than the lines before it, and must not look older than they. */
     self->printed_ms =
         line->kind == LINE_PLAIN ? line->time_ms : MAX (self->printed_ms, line->time_ms);
-    char *clock = event_clock (self->printed_ms);
-    char *reporters = event_sentence_nodes (line->reporters), *sentence = s_sentence (line, ends);
+    AUTO_FREE char *clock = event_clock (self->printed_ms);
+    AUTO_FREE char *reporters = event_sentence_nodes (line->reporters),
+                   *sentence = s_sentence (line, ends);
     fprintf (self->file, "%s %s: %s\n", clock, reporters, sentence);
     fflush (self->file);
-    free (clock);
-    free (reporters);
-    free (sentence);
 }
 
 /*  Prints a line, and forgets it. */
@@ -248,11 +247,9 @@ static void s_add_plain (event_digest_t *self, json_t *event, char *sentence, ui
 
 static bool s_repeats (json_t *log, json_t *other)
 {
-    char *words = event_log_words (other);
-    bool repeats = words && !strcmp (event_field (log, "topic"), "log") &&
-                   !strcmp (event_field (log, "message"), words);
-    free (words);
-    return repeats;
+    AUTO_FREE char *words = event_log_words (other);
+    return words && !strcmp (event_field (log, "topic"), "log") &&
+           !strcmp (event_field (log, "message"), words);
 }
 
 /*  Whether the event's node has just said the same under another topic. */
@@ -276,12 +273,10 @@ static void s_add_stats (event_digest_t *self, json_t *event, uint64_t now_ms)
         s_join (self, LINE_WAITING, "", event, now_ms)->sum += hints;
     if (self->stats.figures) {
         /* Figures are one node's own, and come at a steady pace: they join no line. */
-        char *clock = event_clock (event_number (event, "time"));
-        char *sentence = event_sentence_stats (event, before);
+        AUTO_FREE char *clock = event_clock (event_number (event, "time"));
+        AUTO_FREE char *sentence = event_sentence_stats (event, before);
         fprintf (self->file, "%s %s: %s\n", clock, node, sentence);
         fflush (self->file);
-        free (clock);
-        free (sentence);
     }
     s_set (self->last_stats, node, json_incref (event));
 }
@@ -298,8 +293,8 @@ static void s_add_transfer (event_digest_t *self, json_t *event, uint64_t now_ms
     if (now == SLOT_MOVING && !s_find (self, LINE_TRANSFER, to, event))
         s_add_plain (self, event, event_sentence (event, false), now_ms);
     line_t *line = s_join (self, LINE_TRANSFER, to, event, now_ms);
-    char *slot = print_format ("%ju %ju", (uintmax_t) event_number (event, "partition"),
-                               (uintmax_t) event_number (event, "slot"));
+    AUTO_FREE char *slot = print_format ("%ju %ju", (uintmax_t) event_number (event, "partition"),
+                                         (uintmax_t) event_number (event, "slot"));
     slot_state_t before = (slot_state_t) event_number (line->slots, slot);
     if (before != SLOT_FINISHED) {
         line->moving = line->moving - (before == SLOT_MOVING) + (now == SLOT_MOVING);
@@ -309,7 +304,6 @@ static void s_add_transfer (event_digest_t *self, json_t *event, uint64_t now_ms
     }
     if (json_string_length (json_object_get (event, "from")) > 0)
         s_set (line->sources, event_field (event, "from"), json_true ());
-    free (slot);
 }
 
 static void s_add_handoff (event_digest_t *self, json_t *event, uint64_t now_ms)
@@ -322,10 +316,9 @@ static void s_add_handoff (event_digest_t *self, json_t *event, uint64_t now_ms)
 
 static void s_add_repair (event_digest_t *self, json_t *event, uint64_t now_ms)
 {
-    char *subject =
+    AUTO_FREE char *subject =
         print_format ("%s %s", event_field (event, "kind"), event_field (event, "peer"));
     s_join (self, LINE_REPAIRED, subject, event, now_ms)->sum += event_number (event, "keys");
-    free (subject);
 }
 
 void event_digest_add (event_digest_t *self, json_t *event, uint64_t now_ms)

@@ -6,18 +6,10 @@
 
 #include "event_text.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define NAMED_NODES_COUNT 3u /* More nodes are only counted. */
-
-/*  Takes both strings, and returns them as one. */
-static char *s_append (char *text, char *more)
-{
-    char *both = print_format ("%s%s", text, more);
-    free (text);
-    free (more);
-    return both;
-}
 
 static char *s_member (json_t *event)
 {
@@ -36,15 +28,12 @@ static char *s_member (json_t *event)
 /*  A newer node may publish a topic that this program does not know. */
 static char *s_unknown (json_t *event)
 {
-    json_t *fields = json_copy (event);
+    json_auto_t *fields = json_copy (event);
     json_object_del (fields, "node");
     json_object_del (fields, "time");
     json_object_del (fields, "topic");
-    char *text = json_dumps (fields, JSON_COMPACT);
-    char *sentence = print_format ("%s %s", event_field (event, "topic"), text ? text : "?");
-    free (text);
-    json_decref (fields);
-    return sentence;
+    AUTO_FREE char *text = json_dumps (fields, JSON_COMPACT);
+    return print_format ("%s %s", event_field (event, "topic"), text ? text : "?");
 }
 
 char *event_sentence (json_t *event, bool was_down)
@@ -116,21 +105,18 @@ static char *s_rates (json_t *event, json_t *before)
                       (double) (s_writes (event) - s_writes (before)) / seconds);
     if (s_errors (event) <= s_errors (before))
         return text;
-    text = s_append (text, print_count (s_errors (event) - s_errors (before), "error"));
-    return s_append (text, memory_string (", "));
+    AUTO_FREE char *errors = print_count (s_errors (event) - s_errors (before), "error");
+    print_append (&text, "%s, ", errors);
+    return text;
 }
 
 char *event_sentence_stats (json_t *event, json_t *before)
 {
-    char *get = s_latency (event, "get_p999"), *put = s_latency (event, "put_p999");
-    char *keys = print_count (event_number (event, "keys"), "key");
-    char *hints = print_count (event_number (event, "hints"), "hint");
-    char *text = s_append (s_rates (event, before),
-                           print_format ("p99.9 get %s, put %s, %s, %s", get, put, keys, hints));
-    free (get);
-    free (put);
-    free (keys);
-    free (hints);
+    AUTO_FREE char *get = s_latency (event, "get_p999"), *put = s_latency (event, "put_p999");
+    AUTO_FREE char *keys = print_count (event_number (event, "keys"), "key");
+    AUTO_FREE char *hints = print_count (event_number (event, "hints"), "hint");
+    char *text = s_rates (event, before);
+    print_append (&text, "p99.9 get %s, put %s, %s, %s", get, put, keys, hints);
     return text;
 }
 
@@ -138,37 +124,41 @@ char *event_sentence_stats (json_t *event, json_t *before)
 
 char *event_sentence_waiting (uint64_t hints)
 {
-    return s_append (print_count (hints, "hint"),
-                     print_format (" %s waiting for delivery", hints == 1 ? "is" : "are"));
+    AUTO_FREE char *count = print_count (hints, "hint");
+    return print_format ("%s %s waiting for delivery", count, hints == 1 ? "is" : "are");
 }
 
 char *event_sentence_delivered (json_t *event, uint64_t hints, uint64_t left)
 {
-    char *text = s_append (print_count (hints, "hint"),
-                           print_format (" delivered to %s", event_field (event, "peer")));
-    return left ? s_append (text, print_format (", %ju still waiting", (uintmax_t) left)) : text;
+    char *text = print_count (hints, "hint");
+    print_append (&text, " delivered to %s", event_field (event, "peer"));
+    if (left)
+        print_append (&text, ", %ju still waiting", (uintmax_t) left);
+    return text;
 }
 
 char *event_sentence_repaired (json_t *event, uint64_t keys)
 {
     bool by_read = !strcmp (event_field (event, "kind"), "read");
-    return s_append (print_count (keys, "key"),
-                     print_format (" repaired with %s by %s", event_field (event, "peer"),
-                                   by_read ? "read repair" : "anti-entropy"));
+    AUTO_FREE char *count = print_count (keys, "key");
+    return print_format ("%s repaired with %s by %s", count, event_field (event, "peer"),
+                         by_read ? "read repair" : "anti-entropy");
 }
 
 char *event_sentence_transferred (json_t *event, json_t *sources, slot_counts_t slots, bool ends)
 {
-    char *text = s_append (print_count (slots.finished, "slot"),
-                           print_format (" transferred to %s", event_field (event, "to")));
-    if (json_object_size (sources) > 0)
-        text = s_append (s_append (text, memory_string (" from ")), event_sentence_nodes (sources));
+    char *text = print_count (slots.finished, "slot");
+    print_append (&text, " transferred to %s", event_field (event, "to"));
+    if (json_object_size (sources) > 0) {
+        AUTO_FREE char *names = event_sentence_nodes (sources);
+        print_append (&text, " from %s", names);
+    }
     if (!ends)
-        text = s_append (text, memory_string (" so far"));
+        print_append (&text, " so far");
     if (slots.aborted)
-        text = s_append (text, print_format (", %ju aborted", (uintmax_t) slots.aborted));
+        print_append (&text, ", %ju aborted", (uintmax_t) slots.aborted);
     if (slots.unfinished)
-        text = s_append (text, print_format (", %ju not finished", (uintmax_t) slots.unfinished));
+        print_append (&text, ", %ju not finished", (uintmax_t) slots.unfinished);
     return text;
 }
 
@@ -191,6 +181,6 @@ char *event_sentence_nodes (json_t *nodes)
     qsort (names, count, sizeof *names, s_by_name);
     char *text = memory_string ("");
     for (size_t i = 0; i < count; i++)
-        text = s_append (text, print_format ("%s%s", i ? ", " : "", names[i]));
+        print_append (&text, "%s%s", i ? ", " : "", names[i]);
     return text;
 }

@@ -2,12 +2,12 @@
 #include "event_text.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
 #include "tools/cli/command.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
 
@@ -51,9 +51,9 @@ static void s_print_fields (json_t *event)
             printf (" %s=\"%s\"", name, json_string_value (value));
             continue;
         }
-        char *text = json_dumps (value, JSON_ENCODE_ANY | JSON_COMPACT | JSON_REAL_PRECISION (10));
+        AUTO_FREE char *text =
+            json_dumps (value, JSON_ENCODE_ANY | JSON_COMPACT | JSON_REAL_PRECISION (10));
         printf (" %s=%s", name, text ? text : "?");
-        free (text);
     }
 }
 
@@ -96,9 +96,9 @@ char *event_log_words (json_t *event)
 
 void event_print (json_t *event)
 {
-    char *time = timestamp_print ((uint64_t) json_integer_value (json_object_get (event, "time")));
+    AUTO_FREE char *time =
+        timestamp_print ((uint64_t) json_integer_value (json_object_get (event, "time")));
     printf ("%s %s %s", time, event_field (event, "node"), event_field (event, "topic"));
-    free (time);
     s_print_fields (event);
     putchar ('\n');
 }
@@ -106,11 +106,10 @@ void event_print (json_t *event)
 void event_print_short (json_t *event)
 {
     static const char *const figures[] = {"gets", "puts", "deletes", "get_p99", "put_p99", NULL};
-    char *clock = event_clock (event_number (event, "time"));
+    AUTO_FREE char *clock = event_clock (event_number (event, "time"));
     const char *topic = event_field (event, "topic"), *name;
     bool stats = !strcmp (topic, "stats");
     printf ("%s %s %s", clock, event_field (event, "node"), topic);
-    free (clock);
     json_t *value;
     for (size_t i = 0; stats && figures[i]; i++)
         if ((value = json_object_get (event, figures[i])) != NULL)
@@ -119,10 +118,10 @@ void event_print_short (json_t *event)
     {
         if (stats || s_is_head (name))
             continue;
-        char *text = json_is_string (value) ? strdup (json_string_value (value))
-                                            : json_dumps (value, JSON_ENCODE_ANY | JSON_COMPACT);
+        AUTO_FREE char *text = json_is_string (value)
+                                   ? memory_string (json_string_value (value))
+                                   : json_dumps (value, JSON_ENCODE_ANY | JSON_COMPACT);
         printf (" %s", text ? text : "?");
-        free (text);
     }
     putchar ('\n');
 }

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define STOPPED_MS 60000 /* A follower that runs polls every 5 s, or after a round of up to 30 s. */
@@ -64,9 +65,9 @@ void follower_note_add (json_t *document, const replies_t *replies)
 static void s_print_row (FILE *out, const follower_status_t *row)
 {
     /* The lag is rounded up, so that it never promises more than the backup has. */
-    char *lag = print_duration ((row->lag + 999) / 1000);
-    char *silent = print_duration (row->silent / 1000);
-    char *name = print_text (row->name, false), *folder = print_text (row->folder, false);
+    AUTO_FREE char *lag = print_duration ((row->lag + 999) / 1000);
+    AUTO_FREE char *silent = print_duration (row->silent / 1000);
+    AUTO_FREE char *name = print_text (row->name, false), *folder = print_text (row->folder, false);
     fprintf (out, "backup: follower %s (%s) is ", name, folder);
     if (HAS (follower_status, row, lag))
         fprintf (out, "%s behind", lag);
@@ -75,10 +76,6 @@ static void s_print_row (FILE *out, const follower_status_t *row)
     if (row->silent >= STOPPED_MS)
         fprintf (out, ", and has been silent for %s: check that it runs", silent);
     fputc ('\n', out);
-    free (folder);
-    free (name);
-    free (silent);
-    free (lag);
 }
 
 void follower_note_print (FILE *out, const replies_t *replies)

@@ -5,6 +5,7 @@
 
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define STOPPED_MS 10000 /* A gateway that runs reports every 2 s. */
@@ -104,14 +105,12 @@ static char *s_warn_of_limit (const replies_t *replies)
         if (s_count_running (&status->gateways) + s_count_running (&status->more_gateways) <
             LIMIT_LISTED_GATEWAYS_COUNT)
             continue;
-        char *node = print_text (status->node, false);
-        char *warning = print_format (
+        AUTO_FREE char *node = print_text (status->node, false);
+        return print_format (
             "the node %s has reached its limit of %u gateways, so further ones are missing here "
             "and in the metrics; they still serve their clients; give some of them another node "
             "as their first --node",
             node, LIMIT_LISTED_GATEWAYS_COUNT);
-        free (node);
-        return warning;
     }
     return NULL;
 }
@@ -119,7 +118,7 @@ static char *s_warn_of_limit (const replies_t *replies)
 void gateway_note_add (json_t *document, const replies_t *replies)
 {
     gateway_status_list_t rows = gateway_note_merge (replies);
-    json_t *gateways = json_array ();
+    json_auto_t *gateways = json_array ();
     for (size_t i = 0; i < rows.count; i++) {
         json_t *row = print_json_record (&gateway_status_schema, &rows.items[i]);
         json_object_set_new (row, "stopped",
@@ -129,22 +128,21 @@ void gateway_note_add (json_t *document, const replies_t *replies)
     for (size_t i = 0; i < replies->count; i++)
         if (HAS (status_reply, &replies->items[i].status, gateways))
             json_object_set (document, "gateways", gateways);
-    json_decref (gateways);
     const char *patterns = s_warn_of_patterns (rows);
-    char *limit = s_warn_of_limit (replies);
+    AUTO_FREE char *limit = s_warn_of_limit (replies);
     if (limit)
         json_object_set_new (document, "gateways_limit_warning", json_string (limit));
     if (patterns)
         json_object_set_new (document, "gateways_warning", json_string (patterns));
-    free (limit);
     free (rows.items);
 }
 
 static void s_print_row (FILE *out, const gateway_status_t *row)
 {
-    char *line = print_format ("gateway: %.*s on %.*s, version %.*s", PRINT_RUN (row->address),
-                               PRINT_RUN (row->name), PRINT_RUN (row->version));
-    char *silent = print_duration (row->silent / 1000);
+    AUTO_FREE char *line =
+        print_format ("gateway: %.*s on %.*s, version %.*s", PRINT_RUN (row->address),
+                      PRINT_RUN (row->name), PRINT_RUN (row->version));
+    AUTO_FREE char *silent = print_duration (row->silent / 1000);
     print_escaped (out, bytes_text (line), false);
     if (row->options.size > 0)
         fputs (", with ", out);
@@ -152,8 +150,6 @@ static void s_print_row (FILE *out, const gateway_status_t *row)
     if (gateway_note_has_stopped (row))
         fprintf (out, ", has been silent for %s: check that it runs", silent);
     fputc ('\n', out);
-    free (silent);
-    free (line);
 }
 
 void gateway_note_print (FILE *out, const replies_t *replies)
@@ -162,11 +158,10 @@ void gateway_note_print (FILE *out, const replies_t *replies)
     for (size_t i = 0; i < rows.count; i++)
         s_print_row (out, &rows.items[i]);
     const char *patterns = s_warn_of_patterns (rows);
-    char *limit = s_warn_of_limit (replies);
+    AUTO_FREE char *limit = s_warn_of_limit (replies);
     if (patterns)
         fprintf (out, "warning: %s\n", patterns);
     if (limit)
         fprintf (out, "warning: %s\n", limit);
-    free (limit);
     free (rows.items);
 }

@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 typedef double figure_t (const top_key_t *entry);
@@ -34,7 +35,7 @@ static int s_descending (const void *left, const void *right, void *argument)
 /*  Returns each key once. The keys borrow from the replies, and the caller frees `items`. */
 static top_key_list_t s_sum (const replies_t *replies)
 {
-    top_key_t *all = NULL;
+    AUTO_FREE top_key_t *all = NULL;
     size_t count = 0;
     for (size_t i = 0; i < replies->count; i++)
         for (size_t k = 0; k < replies->items[i].stats.top_keys.count; k++) {
@@ -51,7 +52,6 @@ static top_key_list_t s_sum (const replies_t *replies)
         GIVE (top_key, sum, rate, sum->rate + s_rate (&all[i]));
         GIVE (top_key, sum, bytes, MAX (sum->bytes, all[i].bytes));
     }
-    free (all);
     return sums;
 }
 

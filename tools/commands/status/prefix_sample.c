@@ -12,6 +12,7 @@
 #include "messages/memory.h"
 #include "tools/backup/shared/key_groups.h"
 #include "tools/cli/key.h"
+#include "tools/common/cleanup.h"
 
 /*  Pages grow while they are quick, so that large values do not prolong the sample. */
 #define FIRST_PAGE_COUNT 32u
@@ -161,18 +162,16 @@ static json_t *s_describe_group (const sample_t *self, const key_group_t *group)
 static json_t *s_describe (sample_t *self)
 {
     size_t count = PREFIX_SAMPLE_ROWS_COUNT;
-    key_group_t *largest = key_groups_rank (&self->groups, &self->rest, &count);
+    AUTO_FREE key_group_t *largest = key_groups_rank (&self->groups, &self->rest, &count);
     key_group_t total = self->rest;
     json_t *rows = json_array ();
     for (const key_group_t *group = largest; group < largest + count; group++) {
-        char *prefix = key_print (group->prefix);
+        AUTO_FREE char *prefix = key_print (group->prefix);
         json_t *row = json_pack ("{s:s,s:i}", "prefix", prefix, "database", (int) group->database);
         json_object_update_new (row, s_describe_group (self, group));
         json_array_append_new (rows, row);
         key_group_add (&total, group);
-        free (prefix);
     }
-    free (largest);
     return json_pack ("{s:b,s:I,s:f,s:o,s:o,s:o}", "estimate", self->share < 1, "sampled",
                       (json_int_t) self->sampled, "share", self->share, "prefixes", rows, "others",
                       s_describe_group (self, &self->rest), "total",
@@ -182,12 +181,11 @@ static json_t *s_describe (sample_t *self)
 cw_status_t prefix_sample_run (cw_client_t *client, const prefix_sample_options_t *options,
                                json_t **result)
 {
-    sample_t *self = memory_new (1, sizeof *self);
+    AUTO_FREE sample_t *self = memory_new (1, sizeof *self);
     self->options = options;
     cw_status_t status = s_walk (self, client);
     *result = status == CW_OK ? s_describe (self) : NULL;
     cw_page_clear (&self->page);
     key_groups_clear (&self->groups);
-    free (self);
     return status;
 }

@@ -1,11 +1,10 @@
 /*  replacement.c - see replacement.h. */
 #include "replacement.h"
 
-#include <stdlib.h>
-
 #include "core/quorum_rule.h"
 #include "messages/memory.h"
 #include "tools/cli/node_view.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 /*  `remove` takes a node with all its shards. */
@@ -41,12 +40,11 @@ bool replacement_note (FILE *out, const status_reply_t *status)
     for (size_t i = 0; i < status->members.count && down < sharing; i++) {
         if (!s_may_be_replaced (&status->members.items[i]))
             continue;
-        char *name = print_word (status->members.items[i].name);
+        AUTO_FREE char *name = print_word (status->members.items[i].name);
         fprintf (out,
                  "; a member has the address of %s: if it replaces that node, run `cartwheel "
                  "remove %s%s`",
                  name, name, s_consent (status, &status->members.items[i]));
-        free (name);
     }
     return true;
 }
@@ -77,30 +75,26 @@ void replacement_note_wait (FILE *out, const status_reply_t *status)
     const member_status_t *owner = replacement_find_awaited (status);
     if (!owner || s_may_be_replaced (owner))
         return;
-    char *name = print_word (owner->name),
-         *waiter = print_word (s_find_waiter (status, owner)->name);
+    AUTO_FREE char *name = print_word (owner->name),
+                   *waiter = print_word (s_find_waiter (status, owner)->name);
     fprintf (out, "; the join of %s waits for %s", waiter, name);
     if (owner->fault.size == 0)
         fprintf (out, ": start it, or run `cartwheel remove %s%s` if it will never return", name,
                  s_consent (status, owner));
-    free (waiter);
-    free (name);
 }
 
 static void s_note_too_many_down (FILE *out, const status_reply_t *status)
 {
-    bytes_t *names = memory_new (status->members.count, sizeof *names);
+    AUTO_FREE bytes_t *names = memory_new (status->members.count, sizeof *names);
     size_t count = 0;
     for (size_t i = 0; i < status->members.count; i++)
         if (status->members.items[i].too_many_down)
             names[count++] = node_view_name (&status->members.items[i]);
     if (count > 0) {
         down_nodes_t down = quorum_rule_list_nodes (names, count);
-        char *text = print_text (bytes_text (down.text), false);
+        AUTO_FREE char *text = print_text (bytes_text (down.text), false);
         fprintf (out, "; " QUORUM_RULE_DOWN_DANGER ": " QUORUM_RULE_DOWN_ADVICE, text);
-        free (text);
     }
-    free (names);
 }
 
 void replacement_note_last_copies (FILE *out, const status_reply_t *status)

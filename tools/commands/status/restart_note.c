@@ -7,21 +7,20 @@
 #include "gateway_note.h"
 #include "messages/memory.h"
 #include "tools/cli/node_view.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 /*  A service is also adrift while its given member is down. The health tells of that. */
 static bool s_names_member (const status_reply_t *view, bytes_t given)
 {
-    char *list = memory_text (given.data, given.size);
-    bool names = false;
-    for (size_t i = 0; view && i < view->members.count && !names; i++) {
+    AUTO_FREE char *list = memory_text (given.data, given.size);
+    for (size_t i = 0; view && i < view->members.count; i++) {
         const member_status_t *member = &view->members.items[i];
-        char *client = memory_text (member->client.data, member->client.size);
-        names = !node_view_is_gone (member) && node_list_has (list, client);
-        free (client);
+        AUTO_FREE char *client = memory_text (member->client.data, member->client.size);
+        if (!node_view_is_gone (member) && node_list_has (list, client))
+            return true;
     }
-    free (list);
-    return names;
+    return false;
 }
 
 static void s_note_service (warnings_t *warnings, const status_reply_t *view,
@@ -40,13 +39,12 @@ static void s_note_service (warnings_t *warnings, const status_reply_t *view,
 
 static void s_note_token (warnings_t *warnings, const stale_token_t *token)
 {
-    char *word = print_word (token->user);
+    AUTO_FREE char *word = print_word (token->user);
     warnings_add (warnings,
                   print_format ("a client uses a token of the user %.*s whose addresses (%.*s) are "
                                 "all gone, so it cannot start again with that token alone; give it "
                                 "a new one from `cartwheel user rotate %s`",
                                 PRINT_RUN (token->user), PRINT_RUN (token->addresses), word));
-    free (word);
 }
 
 static void s_note_node (warnings_t *warnings, const status_reply_t *status)

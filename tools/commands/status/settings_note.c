@@ -5,6 +5,7 @@
 
 #include "tools/cli/node_view.h"
 #include "messages/record_field.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 /*  The values of `durability` in a reply, from strong to weak. */
@@ -88,7 +89,7 @@ static void s_check_number (warnings_t *warnings, const status_reply_t *node,
 
 warnings_t settings_note_collect (const replies_t *replies)
 {
-    replies_t nodes = {0};
+    AUTO (replies_clear) replies_t nodes = {0};
     for (size_t i = 0; i < replies->count; i++)
         if (s_is_node (&replies->items[i].status))
             replies_borrow (&nodes, &replies->items[i]);
@@ -98,6 +99,5 @@ warnings_t settings_note_collect (const replies_t *replies)
         for (size_t row = 0; row < sizeof s_numbers / sizeof *s_numbers; row++)
             s_check_number (&warnings, &nodes.items[i].status, &nodes, row);
     }
-    replies_clear (&nodes);
     return warnings;
 }

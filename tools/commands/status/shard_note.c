@@ -2,11 +2,11 @@
 #include "shard_note.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <sys/param.h>
 
 #include "messages/memory.h"
 #include "tools/cli/node_view.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 /*  A row combines the reports of one node's shards. */
@@ -40,30 +40,26 @@ static node_row_t *s_collect (const status_reply_t *view, const replies_t *repli
 void shard_note_add (json_t *document, const status_reply_t *view, const replies_t *replies)
 {
     size_t count;
-    node_row_t *rows = s_collect (view, replies, &count);
-    json_t *advised = json_object (), *missing = json_object ();
+    AUTO_FREE node_row_t *rows = s_collect (view, replies, &count);
+    json_auto_t *advised = json_object (), *missing = json_object ();
     for (const node_row_t *row = rows; row < rows + count; row++) {
-        char *name = print_text (row->name, true);
+        AUTO_FREE char *name = print_text (row->name, true);
         if (row->advised > 0)
             json_object_set_new (advised, name, json_integer (row->advised));
         if (row->missing)
             json_object_set_new (missing, name,
                                  print_json_record (&machine_status_schema, row->missing));
-        free (name);
     }
     if (json_object_size (advised) > 0)
         json_object_set (document, "advised_shards", advised);
     if (json_object_size (missing) > 0)
         json_object_set (document, "missing_shards", missing);
-    json_decref (advised);
-    json_decref (missing);
-    free (rows);
 }
 
 static void s_print_missing (FILE *out, const node_row_t *row)
 {
     unsigned count = row->missing->missing_shards;
-    char *node = print_text (row->name, false);
+    AUTO_FREE char *node = print_text (row->name, false);
     fprintf (out, "note: %u shard%s of %s %s not started; ", count, count == 1 ? "" : "s", node,
              count == 1 ? "has" : "have");
     if (row->missing->lacking_bytes > 0)
@@ -72,28 +68,25 @@ static void s_print_missing (FILE *out, const node_row_t *row)
                  (row->missing->lacking_bytes >> 20) + 1);
     else
         fputs ("if that lasts, its log says why\n", out);
-    free (node);
 }
 
 static void s_print_advice (FILE *out, const node_row_t *row)
 {
-    char *node = print_text (row->name, false);
+    AUTO_FREE char *node = print_text (row->name, false);
     fprintf (out,
              "note: the threads of %s are busy, and its machine has idle cores; node/shards = %u "
              "would use them (see sizing.md)\n",
              node, row->advised);
-    free (node);
 }
 
 void shard_note_print (FILE *out, const status_reply_t *view, const replies_t *replies)
 {
     size_t count;
-    node_row_t *rows = s_collect (view, replies, &count);
+    AUTO_FREE node_row_t *rows = s_collect (view, replies, &count);
     for (size_t i = 0; i < count; i++)
         if (rows[i].missing)
             s_print_missing (out, &rows[i]);
     for (size_t i = 0; i < count; i++)
         if (rows[i].advised > 0)
             s_print_advice (out, &rows[i]);
-    free (rows);
 }

@@ -9,35 +9,34 @@
 #include "event_text.h"
 #include "messages/memory.h"
 #include "tools/cli/broadcast.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define FIRST_RELEASE "0.15.0" /* that has the op */
 
 static bool s_is_too_old (const member_status_t *member)
 {
-    char *version = memory_text (member->version.data, member->version.size);
+    AUTO_FREE char *version = memory_text (member->version.data, member->version.size);
     uint32_t release = release_parse (version);
-    free (version);
     return release > 0 && release < release_parse (FIRST_RELEASE);
 }
 
 static void s_add_name (json_t *names, const callee_t *member)
 {
-    char *name = print_text (bytes_text (member->name), true);
+    AUTO_FREE char *name = print_text (bytes_text (member->name), true);
     json_array_append_new (names, json_string (name));
-    free (name);
 }
 
 static void s_add_requests (json_t *requests, const answer_t *answer, uint64_t since_ms)
 {
-    json_t *reply = print_json (answer->frame), *request;
+    json_auto_t *reply = print_json (answer->frame);
+    json_t *request;
     size_t index;
     json_array_foreach (json_object_get (reply, "requests"), index, request)
     {
         if (event_number (request, "time") >= since_ms)
             json_array_append (requests, request);
     }
-    json_decref (reply);
 }
 
 static int s_slowest_first (const void *left, const void *right)
@@ -50,19 +49,20 @@ static int s_slowest_first (const void *left, const void *right)
 static json_t *s_rank (const json_t *requests, size_t max_count)
 {
     size_t count = json_array_size (requests);
-    json_t **all = memory_new (count + 1, sizeof (json_t *)), *ranked = json_array ();
+    AUTO_FREE json_t **all = memory_new (count + 1, sizeof (json_t *));
+    json_t *ranked = json_array ();
     for (size_t i = 0; i < count; i++)
         all[i] = json_array_get (requests, i);
     qsort (all, count, sizeof (json_t *), s_slowest_first);
     for (size_t i = 0; i < MIN (count, max_count); i++)
         json_array_append (ranked, all[i]);
-    free (all);
     return ranked;
 }
 
 static json_t *s_merge (const broadcast_t *all, slow_list_filter_t filter)
 {
-    json_t *requests = json_array (), *missing = json_array (), *too_old = json_array ();
+    json_auto_t *requests = json_array ();
+    json_t *missing = json_array (), *too_old = json_array ();
     json_int_t nodes = 0;
     for (size_t i = 0; i < all->count; i++) {
         const callee_t *member = all->members[i];
@@ -78,7 +78,6 @@ static json_t *s_merge (const broadcast_t *all, slow_list_filter_t filter)
     }
     json_t *ranked = s_rank (requests, filter.max_count);
     size_t more = json_array_size (requests) - json_array_size (ranked);
-    json_decref (requests);
     return json_pack ("{s:o,s:I,s:I,s:o,s:o}", "requests", ranked, "more", (json_int_t) more,
                       "nodes", nodes, "missing", missing, "too_old", too_old);
 }
@@ -86,22 +85,19 @@ static json_t *s_merge (const broadcast_t *all, slow_list_filter_t filter)
 cw_status_t slow_list_gather (const options_t *options, cw_client_t *client,
                               slow_list_filter_t filter, json_t **list_p)
 {
-    answer_t view;
+    AUTO (answer_clear) answer_t view = {0};
     *list_p = NULL;
     cw_status_t status = answer_ask (&view, client, "status", NULL);
     if (status != CW_OK)
         return status;
-    broadcast_t all = {.options = options};
+    AUTO (broadcast_clear) broadcast_t all = {.options = options};
     broadcast_update (&all, &view.status, false);
     for (size_t i = 0; i < all.count; i++)
         all.members[i]->skipped = s_is_too_old (&view.status.members.items[i]);
     broadcast_run (&all, "slow", MIN ((uint32_t) options->timeout_ms, BROADCAST_REPORT_MS));
     const cw_client_t *refuser = broadcast_refuser (&all);
     if (refuser != NULL)
-        status = call_fail (client, CW_FORBIDDEN, "%s", cw_error (refuser));
-    else
-        *list_p = s_merge (&all, filter);
-    broadcast_clear (&all);
-    answer_clear (&view);
-    return status;
+        return call_fail (client, CW_FORBIDDEN, "%s", cw_error (refuser));
+    *list_p = s_merge (&all, filter);
+    return CW_OK;
 }

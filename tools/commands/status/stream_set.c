@@ -6,6 +6,7 @@
 
 #include "messages/memory.h"
 #include "tools/cli/node_view.h"
+#include "tools/common/cleanup.h"
 
 #define ROUND_MS 1000
 
@@ -80,10 +81,9 @@ static void s_follow (stream_set_t *self, const callee_t *member, const char *en
 
 void stream_set_follow (stream_set_t *self, const callee_t *member, bytes_t monitor, bool answers)
 {
-    char *endpoint = stream_endpoint (member->contact.endpoint, monitor);
+    AUTO_FREE char *endpoint = stream_endpoint (member->contact.endpoint, monitor);
     if (endpoint)
         s_follow (self, member, endpoint, answers);
-    free (endpoint);
 }
 
 static bool s_is_present (const status_reply_t *view, const char *name)
@@ -103,7 +103,7 @@ static void s_take_view (stream_set_t *self, const status_reply_t *view)
 
 static void s_end_round (stream_set_t *self)
 {
-    answer_t view = {0};
+    AUTO (answer_clear) answer_t view = {0};
     bool has_view = false;
     for (size_t i = 0; i < self->nodes.count; i++) {
         /* The member whose turn it is comes first, so that no view is preferred for ever. */
@@ -120,7 +120,6 @@ static void s_end_round (stream_set_t *self)
     }
     if (has_view)
         s_take_view (self, &view.status);
-    answer_clear (&view);
 }
 
 static void s_begin_round (stream_set_t *self)

@@ -4,19 +4,18 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 void warnings_add (warnings_t *self, char *sentence)
 {
-    char *text = print_text (bytes_text (sentence), false);
+    AUTO_FREE char *text = print_text (bytes_text (sentence), false);
     free (sentence);
     for (size_t i = 0; i < self->count; i++)
-        if (!strcmp (self->items[i], text)) {
-            free (text);
+        if (!strcmp (self->items[i], text))
             return;
-        }
     self->items = memory_grow (self->items, self->count, sizeof *self->items);
-    self->items[self->count++] = text;
+    self->items[self->count++] = AUTO_TAKE (text);
 }
 
 static void s_free (warnings_t self)
@@ -28,12 +27,11 @@ static void s_free (warnings_t self)
 
 void warnings_attach (warnings_t self, json_t *document, const char *name)
 {
-    json_t *sentences = json_array ();
+    json_auto_t *sentences = json_array ();
     for (size_t i = 0; i < self.count; i++)
         json_array_append_new (sentences, json_string (self.items[i]));
     if (self.count > 0)
         json_object_set (document, name, sentences);
-    json_decref (sentences);
     s_free (self);
 }
 

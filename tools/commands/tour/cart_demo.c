@@ -11,6 +11,7 @@
 
 #include "client/cartwheel.h"
 #include "store/thread_limit.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tour.h"
 
@@ -84,13 +85,9 @@ static int s_by_text (const void *a, const void *b)
 static int s_merge (void *argument, const cw_bytes_t *siblings, size_t count, cw_bytes_t *merged)
 {
     (void) argument;
-    char *all = print_format ("%s", "");
-    for (size_t i = 0; i < count; i++) {
-        char *longer =
-            print_format ("%s%.*s", all, (int) siblings[i].size, (const char *) siblings[i].data);
-        free (all);
-        all = longer;
-    }
+    AUTO_FREE char *all = print_format ("%s", "");
+    for (size_t i = 0; i < count; i++)
+        print_append (&all, "%.*s", (int) siblings[i].size, (const char *) siblings[i].data);
     char *items[CART_ITEMS];
     size_t kept = 0;
     char *state = NULL;
@@ -99,14 +96,9 @@ static int s_merge (void *argument, const cw_bytes_t *siblings, size_t count, cw
         items[kept++] = item;
     qsort (items, kept, sizeof items[0], s_by_text);
     char *united = print_format ("%s", "");
-    for (size_t i = 0; i < kept; i++) {
-        if (i && !strcmp (items[i], items[i - 1]))
-            continue;
-        char *longer = print_format ("%s%s\n", united, items[i]);
-        free (united);
-        united = longer;
-    }
-    free (all);
+    for (size_t i = 0; i < kept; i++)
+        if (i == 0 || strcmp (items[i], items[i - 1]) != 0)
+            print_append (&united, "%s\n", items[i]);
     *merged = (cw_bytes_t){united, strlen (united)};
     return 0;
 }
@@ -193,17 +185,20 @@ static int s_delete_stale (shopper_t *phone, shopper_t *laptop)
     return 0;
 }
 
+static void s_clear (shopper_t *shopper)
+{
+    cw_result_clear (&shopper->seen);
+    cw_destroy (&shopper->client);
+}
+
 int cart_demo_run (const char *phone_endpoint, const char *laptop_endpoint)
 {
+    AUTO (s_clear)
     shopper_t phone = {.name = "the phone", .client = cw_new (phone_endpoint, CART_CALL_MS)};
+    AUTO (s_clear)
     shopper_t laptop = {.name = "the laptop", .client = cw_new (laptop_endpoint, CART_CALL_MS)};
-    int rc = -1;
-    if (phone.client && laptop.client && s_add_concurrently (&phone, &laptop) == 0 &&
-        s_unite (&laptop, &phone) == 0)
-        rc = s_delete_stale (&phone, &laptop);
-    cw_result_clear (&phone.seen);
-    cw_result_clear (&laptop.seen);
-    cw_destroy (&phone.client);
-    cw_destroy (&laptop.client);
-    return rc;
+    if (!phone.client || !laptop.client || s_add_concurrently (&phone, &laptop) != 0 ||
+        s_unite (&laptop, &phone) != 0)
+        return -1;
+    return s_delete_stale (&phone, &laptop);
 }

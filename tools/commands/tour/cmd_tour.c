@@ -1,6 +1,5 @@
 /*  cmd_tour.c - `cartwheel tour`: executes the tour's program from this program's folder. */
 #include <errno.h>
-#include <stdlib.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -8,16 +7,15 @@
 #include "tools/cli/command.h"
 #include "messages/memory.h"
 #include "store/thread_limit.h"
+#include "tools/common/cleanup.h"
 
 static command_exit_t s_become_tour (const options_t *options)
 {
-    const char **arguments = memory_new (options->count + 2, sizeof *arguments);
+    AUTO_FREE const char **arguments = memory_new (options->count + 2, sizeof *arguments);
     arguments[0] = "cartwheel-tour";
     for (size_t i = 0; i < options->count; i++)
         arguments[1 + i] = options->arguments[i];
-    command_exit_t result = command_execute (arguments, "tour");
-    free (arguments);
-    return result;
+    return command_execute (arguments, "tour");
 }
 
 /*  With --json the tour runs as a child that writes to standard error, so standard output has only

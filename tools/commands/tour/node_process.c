@@ -12,6 +12,7 @@
 
 #include "client/answer.h"
 #include "store/thread_limit.h"
+#include "tools/common/cleanup.h"
 
 #define NODE_STOP_MS 60000u
 #define NODE_LOOK_MS 10u
@@ -123,18 +124,15 @@ int node_process_stop (node_process_t *self, const tour_t *tour)
 bool node_process_view (const node_process_t *self, node_view_t *view)
 {
     *view = (node_view_t){0};
-    cw_client_t *client = cw_new (self->client, NODE_ANSWER_MS);
-    answer_t answer;
-    bool answered = client && answer_ask (&answer, client, "status", NULL) == CW_OK;
-    if (answered) {
-        view->ready = answer.status.ready;
-        view->hints = answer.status.hints;
-        for (size_t i = 0; i < answer.status.members.count; i++)
-            view->reached += answer.status.members.items[i].reachable;
-        answer_clear (&answer);
-    }
-    cw_destroy (&client);
-    return answered;
+    AUTO (cw_destroy) cw_client_t *client = cw_new (self->client, NODE_ANSWER_MS);
+    AUTO (answer_clear) answer_t answer = {0};
+    if (!client || answer_ask (&answer, client, "status", NULL) != CW_OK)
+        return false;
+    view->ready = answer.status.ready;
+    view->hints = answer.status.hints;
+    for (size_t i = 0; i < answer.status.members.count; i++)
+        view->reached += answer.status.members.items[i].reachable;
+    return true;
 }
 
 void node_process_clear (node_process_t *self)

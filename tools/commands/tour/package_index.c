@@ -13,6 +13,7 @@
 #include "messages/memory.h"
 #include "messages/text_file.h"
 #include "store/thread_limit.h"
+#include "tools/common/cleanup.h"
 
 #define RECORDS_BYTES ((size_t) 2 * 1024 * 1024 * 1024)
 /*  A node's default limit on values. */
@@ -133,7 +134,7 @@ static int s_by_key (const void *left, const void *right)
 /*  Gives the second record of a key the key KEY#2, and so on. */
 static void s_make_unique (package_index_t *self)
 {
-    record_t **sorted = memory_new (self->count, sizeof *sorted);
+    AUTO_FREE record_t **sorted = memory_new (self->count, sizeof *sorted);
     for (size_t i = 0; i < self->count; i++)
         sorted[i] = &self->items[i];
     qsort (sorted, self->count, sizeof *sorted, s_by_key);
@@ -152,7 +153,6 @@ static void s_make_unique (package_index_t *self)
         free (key);
         sorted[i]->key = numbered;
     }
-    free (sorted);
 }
 
 int package_index_read (package_index_t *self, const tour_t *tour)

@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "client/answer.h"
+#include "tools/common/cleanup.h"
 
 #define TASK_LOOK_MS 20
 
@@ -24,10 +25,9 @@ bool tasks_write (worker_t *self, const record_t *record)
 bool tasks_read (worker_t *self, const record_t *record)
 {
     cw_options_t options = {.r = 2};
-    cw_result_t result = {0};
+    AUTO (cw_result_clear) cw_result_t result = {0};
     cw_status_t status =
         cw_get (self->client, record->key, strlen (record->key), &options, &result);
-    bool right = false;
     if (status == CW_NOT_FOUND)
         load_note_error (self, record, "was acknowledged, and is not there");
     else if (status != CW_OK) {
@@ -43,9 +43,8 @@ bool tasks_read (worker_t *self, const record_t *record)
     else if (memcmp (result.values[0].data, record->value, record->size))
         load_note_error (self, record, "has other bytes than were written");
     else
-        right = true;
-    cw_result_clear (&result);
-    return right;
+        return true;
+    return false;
 }
 
 /* ---- comparing replicas ---- */
@@ -70,12 +69,11 @@ static bool s_equal (const inspect_reply_t *inspected)
 /*  Inspects the replicas. `agree` receives whether their states are equal. */
 static cw_status_t s_inspect (worker_t *self, const record_t *record, bool *agree)
 {
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     request_t request = {0};
     GIVE (request, &request, key, bytes_text (record->key));
     cw_status_t status = answer_ask (&answer, self->client, "inspect", &request);
     *agree = status == CW_OK && s_equal (&answer.inspect);
-    answer_clear (&answer);
     return status;
 }
 
@@ -83,7 +81,7 @@ bool tasks_compare (worker_t *self, const record_t *record)
 {
     uint64_t limit_us = clock_now_us () + (uint64_t) self->load->tour->wait_s * 1000000;
     cw_options_t all = {.r = CLUSTER_NODES};
-    cw_result_t result = {0};
+    AUTO (cw_result_clear) cw_result_t result = {0};
     bool agree;
     bool differed = false;
     for (;;) {
@@ -103,6 +101,5 @@ bool tasks_compare (worker_t *self, const record_t *record)
         cw_get (self->client, record->key, strlen (record->key), &all, &result);
     }
     self->repaired += agree && differed;
-    cw_result_clear (&result);
     return agree;
 }
