@@ -4,11 +4,13 @@
 
 #include "tools/cli/interrupt.h"
 #include "tools/backup/feed/watcher.h"
+#include "tools/common/cleanup.h"
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     watcher_t watcher;
     (void) client;
+    AUTO (key_selection_clear)
     key_selection_t selection =
         key_selection_new (options, options->count ? options->arguments[0] : NULL);
     if (watcher_open (&watcher, options, selection.listed, options_given (options, "--all"),
@@ -23,7 +25,6 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     }
     command_exit_t result = ferror (stdout) ? COMMAND_REFUSED : follower_report (&watcher.follower);
     follower_close (&watcher.follower);
-    key_selection_clear (&selection);
     return result;
 }
 

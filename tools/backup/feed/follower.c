@@ -2,11 +2,11 @@
 #include "follower.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <sys/param.h>
 
 #include "tools/cli/key.h"
 #include "core/key/contents.h"
+#include "tools/common/cleanup.h"
 
 #define POLL_US 5000000u    /* Polls at this interval keep the change logs from overflowing. */
 #define ROUND_US 20000000u  /* After this time, a round leaves its unread keys to the next one. */
@@ -73,9 +73,8 @@ void follower_restart (follower_t *self)
 
 static bool s_poll (follower_t *self)
 {
-    bytes_t prefix = key_read_prefix (self->prefix ? self->prefix : "");
+    AUTO (bytes_clear) bytes_t prefix = key_read_prefix (self->prefix ? self->prefix : "");
     cw_status_t status = member_poll_run (&self->members, &self->tracker, prefix);
-    bytes_clear (&prefix);
     return s_note (self, status);
 }
 
@@ -169,14 +168,13 @@ static bool s_start_reads (follower_t *self, pacing_t *pacing, uint64_t now_us)
 static bool s_take_read (follower_t *self, bytes_t key, const completion_t *completion)
 {
     if (completion->status == STATUS_INTERNAL) {
-        char *name = key_print (key);
+        AUTO_FREE char *name = key_print (key);
         if (tracker_take_damaged (&self->tracker, key))
             command_say ("internal: %s is damaged on all nodes; write it again, or delete it",
                          name);
-        free (name);
         return true;
     }
-    whole_key_t read = {0};
+    AUTO (whole_key_clear) whole_key_t read = {0};
     bool good = (completion->status == STATUS_OK || completion->status == STATUS_NOT_FOUND) &&
                 whole_key_decode (completion->reply, &read) == 0;
     uint64_t contents = contents_hash (&read.object, self->hides_expired ? read.reply.now : 0);
@@ -185,7 +183,6 @@ static bool s_take_read (follower_t *self, bytes_t key, const completion_t *comp
     if (good && tracker_take_read (&self->tracker, key, read.digest, contents) &&
         (!self->prefix || key_begins (key, self->prefix)))
         self->stopped = self->changed (self->argument, key, &read) != 0;
-    whole_key_clear (&read);
     return good;
 }
 

@@ -6,6 +6,7 @@
 
 #include "core/key/key_diff.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 
 #define RECORD_BYTES 7u /* of its kind and sizes */
 
@@ -35,14 +36,12 @@ static int s_fail (reading_t *self)
 
 static int s_visit (reading_t *self, bytes_t key, bytes_t state)
 {
-    object_t object;
+    AUTO (object_clear) object_t object = {0};
     if (!self->visit)
         return 0;
     if (object_decode (state, &object) != 0)
         return s_fail (self);
-    int rc = self->visit (self->argument, key, state, &object);
-    object_clear (&object);
-    return rc;
+    return self->visit (self->argument, key, state, &object);
 }
 
 static bool s_is_needed (const key_row_t *row, void *argument)
@@ -94,28 +93,27 @@ static void s_clear (reading_t *self)
 static int s_take_diff (reading_t *self, round_record_t record)
 {
     key_row_t *row = s_begin_wait (self, record.key);
+    AUTO (bytes_clear)
     bytes_t diff = row->data ? key_diff_join (record.data, s_diff (row)) : bytes_lend (record.data);
     if (diff.size == 0)
         return s_fail (self);
     row->data = memcpy (memory_resize (row->data, diff.size, 1), diff.data, diff.size);
     row->pass = (uint32_t) diff.size;
-    bytes_clear (&diff);
     return 0;
 }
 
 /*  Applies a key's diffs to its state, and visits the result. */
 static int s_resolve (reading_t *self, key_row_t *row, bytes_t base)
 {
-    bytes_t state, key = key_table_key (row);
+    AUTO (bytes_clear) bytes_t state = {0};
+    bytes_t key = key_table_key (row);
     bool exact = key_diff_apply (base, s_diff (row), &state);
     s_end_wait (self, row);
-    int rc = exact ? 0 : s_fail (self);
-    if (rc == 0 && !exact && self->only_waiting)
+    if (!exact && s_fail (self) != 0)
+        return -1;
+    if (!exact && self->only_waiting)
         key_table_add (&self->folder->partial, key);
-    if (rc == 0 && state.size > 0)
-        rc = s_visit (self, key, state);
-    bytes_clear (&state);
-    return rc;
+    return state.size > 0 ? s_visit (self, key, state) : 0;
 }
 
 /* ---- from the newest file to the oldest ---- */
@@ -161,10 +159,8 @@ int backup_chain_read_part (backup_folder_t *folder, backup_file_t *file,
                             const backup_file_t *first, backup_visit_fn *visit,
                             backup_record_fn *visit_diff, void *argument)
 {
-    reading_t self = {.folder = folder, .visit = visit, .argument = argument};
-    int rc = s_read_backward (&self, file, first, visit_diff);
-    s_clear (&self);
-    return rc;
+    AUTO (s_clear) reading_t self = {.folder = folder, .visit = visit, .argument = argument};
+    return s_read_backward (&self, file, first, visit_diff);
 }
 
 int backup_chain_read (backup_folder_t *folder, backup_file_t *file, backup_visit_fn *visit,
@@ -193,8 +189,9 @@ static int s_take_forward (void *argument, round_record_t record)
 int backup_chain_replay (backup_folder_t *folder, backup_file_t *file, key_table_t *table,
                          backup_visit_fn *visit, void *argument)
 {
-    reading_t self = {.folder = folder, .visit = visit, .argument = argument};
-    size_t *chain = memory_new (folder->count, sizeof *chain), count = 0, kept = 0, waiting = 0;
+    AUTO (s_clear) reading_t self = {.folder = folder, .visit = visit, .argument = argument};
+    AUTO_FREE size_t *chain = memory_new (folder->count, sizeof *chain);
+    size_t count = 0, kept = 0, waiting = 0;
     for (const backup_file_t *link = file; link; link = link->parent)
         chain[count++] = (size_t) (link - folder->files);
     int rc = 0;
@@ -205,11 +202,9 @@ int backup_chain_replay (backup_folder_t *folder, backup_file_t *file, key_table
         s_shrink (table, &kept);
         s_shrink (&self.waiting, &waiting);
     }
-    free (chain);
     self.only_waiting = true;
     if (rc == 0)
         rc = s_read_backward (&self, file, NULL, NULL);
     key_table_retain (table, s_is_needed, NULL);
-    s_clear (&self);
     return rc;
 }

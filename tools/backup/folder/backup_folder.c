@@ -13,6 +13,7 @@
 #include "core/hash.h"
 #include "tools/backup/shared/prefix_list.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 char *backup_folder_path (const backup_folder_t *self, const backup_file_t *file)
@@ -24,11 +25,10 @@ char *backup_folder_path (const backup_folder_t *self, const backup_file_t *file
 
 static FILE *s_open_file (const backup_folder_t *self, backup_file_t *file)
 {
-    char *path = backup_folder_path (self, file);
+    AUTO_FREE char *path = backup_folder_path (self, file);
     FILE *stream = fopen (path, "re");
     if (!stream)
         file->damage = errno == EACCES ? "may not be read by this user" : "cannot be opened";
-    free (path);
     return stream;
 }
 
@@ -243,14 +243,13 @@ void backup_folder_close (backup_folder_t *self)
 
 int backup_folder_fail_file (backup_folder_t *self, const backup_file_t *file)
 {
-    char *path = backup_folder_path (self, file);
+    AUTO_FREE char *path = backup_folder_path (self, file);
     if (file->lost_records > 0)
         snprintf (self->why, sizeof self->why,
                   "%.600s %s, and %" PRIu64 " of its %" PRIu64 " records cannot be read", path,
                   file->damage, file->lost_records, file->tail.records);
     else
         snprintf (self->why, sizeof self->why, "%.600s %s", path, file->damage);
-    free (path);
     self->broken = true;
     if (file->chained && !self->salvages)
         s_link (self);
@@ -264,13 +263,12 @@ int backup_folder_fail_missing (backup_folder_t *self, const backup_file_t *befo
                          ? before->rounds.last + 1
                      : before ? after->rounds.first - 1
                               : 1;
-    char *rounds = first + 1 < after->rounds.first
-                       ? print_format ("files of rounds %" PRIu64 " to %" PRIu64 " are", first,
-                                       after->rounds.first - 1)
-                       : print_format ("file of round %" PRIu64 " is", first);
+    AUTO_FREE char *rounds = first + 1 < after->rounds.first
+                                 ? print_format ("files of rounds %" PRIu64 " to %" PRIu64 " are",
+                                                 first, after->rounds.first - 1)
+                                 : print_format ("file of round %" PRIu64 " is", first);
     snprintf (self->why, sizeof self->why, "in %.512s, the %s missing%s", self->path, rounds,
               before ? "" : ", with the first copy of all keys");
-    free (rounds);
     self->broken = true;
     return -1;
 }
@@ -382,22 +380,22 @@ bool backup_folder_may_lack (const backup_folder_t *self, const backup_file_t *m
 static int s_scan (backup_folder_t *self, backup_file_t *file, FILE *stream,
                    backup_record_fn *visit, void *argument)
 {
-    round_input_t input;
+    AUTO (round_input_clear) round_input_t input = {0};
     round_record_t record;
     uint64_t count = 0;
-    int rc = 0;
     round_input_open (&input, stream, &file->rounds, file->old_format);
-    for (; rc == 0 && round_input_next (&input, &record); count++)
+    for (; round_input_next (&input, &record); count++) {
         if (self->stop && *self->stop)
-            rc = 1;
-        else if (visit && (self->salvages || !input.damage))
-            rc = visit (argument, record);
-    if (rc == 0 && input.damage) {
+            return 1;
+        int rc = visit && (self->salvages || !input.damage) ? visit (argument, record) : 0;
+        if (rc != 0)
+            return rc;
+    }
+    if (input.damage) {
         file->damage = file->damage ? file->damage : input.damage;
         file->lost_records = count < file->tail.records ? file->tail.records - count : 0;
     }
-    round_input_clear (&input);
-    return rc;
+    return 0;
 }
 
 static int s_read (backup_folder_t *self, backup_file_t *file, bool uncached,

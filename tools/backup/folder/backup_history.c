@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "tools/cli/command.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
 
@@ -42,28 +43,23 @@ static json_t *s_describe (const backup_folder_t *folder)
     uint64_t bytes = 0;
     for (size_t i = 0; i < folder->count; i++)
         bytes += folder->files[i].bytes;
-    char *from = timestamp_print (s_begin_ms (folder)), *to = timestamp_print (s_end_ms (folder));
-    char *cluster = print_ascii (bytes_text (folder->cluster_id), false);
-    json_t *history =
-        json_pack ("{s:o,s:s,s:s,s:s,s:I}", "history", backup_history_id (folder), "cluster_id",
-                   cluster, "from", from, "to", to, "bytes", (json_int_t) bytes);
-    free (from);
-    free (to);
-    free (cluster);
-    return history;
+    AUTO_FREE char *from = timestamp_print (s_begin_ms (folder)),
+                   *to = timestamp_print (s_end_ms (folder));
+    AUTO_FREE char *cluster = print_ascii (bytes_text (folder->cluster_id), false);
+    return json_pack ("{s:o,s:s,s:s,s:s,s:I}", "history", backup_history_id (folder), "cluster_id",
+                      cluster, "from", from, "to", to, "bytes", (json_int_t) bytes);
 }
 
 void backup_history_print (const backup_folder_t *folder, FILE *file)
 {
-    json_t *history = s_describe (folder);
-    char *size = print_bytes ((uint64_t) json_integer_value (json_object_get (history, "bytes")));
+    json_auto_t *history = s_describe (folder);
+    AUTO_FREE char *size =
+        print_bytes ((uint64_t) json_integer_value (json_object_get (history, "bytes")));
     fprintf (file, "history %016" PRIx64 " of cluster %s: %s, from %s to %s\n", folder->history,
              *folder->cluster_id ? json_string_value (json_object_get (history, "cluster_id"))
                                  : "?",
              size, json_string_value (json_object_get (history, "from")),
              json_string_value (json_object_get (history, "to")));
-    free (size);
-    json_decref (history);
 }
 
 static void s_list (backup_folder_t *folder, json_t *report)

@@ -1,11 +1,10 @@
 /*  backup_salvage.c - see backup_salvage.h. */
 #include "backup_salvage.h"
 
-#include <stdlib.h>
-
 #include "backup_chain.h"
 #include "tools/cli/command.h"
 #include "tools/cli/key.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
 
@@ -88,13 +87,12 @@ static backup_file_t *s_bridge (const backup_folder_t *folder, const backup_file
 static void s_tell_loss (const backup_folder_t *folder, const backup_file_t *before,
                          json_t *missing)
 {
-    char *time = before && before->rounds.began > 0 ? timestamp_print (before->rounds.began) : NULL;
-    char *loss = print_format ("%s%s%s", folder->why, time ? "; that costs writes after " : "",
-                               time ? time : "");
+    AUTO_FREE char *time =
+        before && before->rounds.began > 0 ? timestamp_print (before->rounds.began) : NULL;
+    AUTO_FREE char *loss = print_format (
+        "%s%s%s", folder->why, time ? "; that costs writes after " : "", time ? time : "");
     command_say ("warning: %s", loss);
     json_array_append_new (missing, print_json_bytes (bytes_text (loss)));
-    free (loss);
-    free (time);
 }
 
 /*  Prints what is missing in a file and after `before`, unless other files have that. */
@@ -143,9 +141,8 @@ void backup_salvage_tell_partial (const backup_folder_t *folder, json_t *report)
     size_t named = 0;
     for (size_t at = 0; named < NAMED_MAX_KEYS && (row = key_table_next (&folder->partial, &at));
          named++) {
-        char *key = key_print (key_table_key (row));
+        AUTO_FREE char *key = key_print (key_table_key (row));
         command_say ("warning: some changes or values of %s are lost", key);
-        free (key);
     }
     if (folder->partial.count > named)
         command_say ("warning: the same holds for %zu more keys", folder->partial.count - named);

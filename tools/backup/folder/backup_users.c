@@ -1,11 +1,11 @@
 /*  backup_users.c - see backup_users.h. */
 #include "backup_users.h"
 
-#include <stdlib.h>
 #include <sys/param.h>
 
 #include "client/clock.h"
 #include "tools/cli/user_report.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define REFUSED_MS 600000u /* A cluster without a secret has no users, but may get one later. */
@@ -33,11 +33,9 @@ static bool s_is_refusal (cw_status_t status)
 /*  Only a node with a secret has the time in its `ping`. */
 static bool s_has_secret (cw_client_t *client)
 {
-    answer_t answer;
-    bool secret =
-        answer_ask (&answer, client, "ping", NULL) == CW_OK && HAS (ping_reply, &answer.ping, time);
-    answer_clear (&answer);
-    return secret;
+    AUTO (answer_clear) answer_t answer = {0};
+    return answer_ask (&answer, client, "ping", NULL) == CW_OK &&
+           HAS (ping_reply, &answer.ping, time);
 }
 
 static void s_tell_refusal (const char *subject)
@@ -58,7 +56,7 @@ void backup_users_clear (backup_users_t *self)
 void backup_users_save (backup_users_t *self, cw_client_t *client, const folder_pin_t *folder,
                         const char *cluster_id, uint64_t now_ms)
 {
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     char why[LIMIT_SENTENCE_BYTES];
     if (clock_now_ms () < self->ask_ms)
         return;
@@ -79,7 +77,6 @@ void backup_users_save (backup_users_t *self, cw_client_t *client, const folder_
         command_say ("the users were not saved in this round: %s",
                      status == CW_OK ? folder_pin_reveal (folder, why) : cw_error (client));
     self->failure_logged = !saved;
-    answer_clear (&answer);
 }
 
 /* ---- the restore ---- */
@@ -147,10 +144,10 @@ static command_exit_t s_send (cw_client_t *client, const user_row_list_t *rows, 
     answer_t answer;
     cw_status_t status = CW_OK;
     for (size_t at = 0; at < rows->count && status == CW_OK; at += REQUEST_ROWS_COUNT) {
+        AUTO (bytes_clear)
         bytes_t some = user_rows_encode ((user_row_list_t){
             .items = rows->items + at, .count = MIN (REQUEST_ROWS_COUNT, rows->count - at)});
         status = s_ask (NULL, client, "import", some);
-        bytes_clear (&some);
     }
     if (status == CW_OK)
         status = s_export (&answer, client);
@@ -164,75 +161,74 @@ static command_exit_t s_send (cw_client_t *client, const user_row_list_t *rows, 
  *  that a repeated import succeeds only when its removals hold everywhere. */
 static command_exit_t s_confirm_removals (cw_client_t *client)
 {
-    answer_t answer;
-    bytes_t none = user_rows_encode ((user_row_list_t){0});
+    AUTO (answer_clear) answer_t answer = {0};
+    AUTO (bytes_clear) bytes_t none = user_rows_encode ((user_row_list_t){0});
     cw_status_t status = s_ask (&answer, client, "import", none);
-    bytes_clear (&none);
     if (status != CW_OK)
         return command_fail (client, status);
-    bool confirmed = user_report_confirms_removal (&answer.user);
-    answer_clear (&answer);
-    return confirmed ? COMMAND_DONE : COMMAND_LATE;
+    return user_report_confirms_removal (&answer.user) ? COMMAND_DONE : COMMAND_LATE;
+}
+
+static void s_clear_rows (user_row_list_t *rows)
+{
+    user_rows_shift (rows, rows->count);
 }
 
 static command_exit_t s_restore (cw_client_t *client, user_table_t *present,
                                  const user_table_t *filed, bool dry, json_t *report)
 {
-    user_table_t after = {0};
+    AUTO (user_table_clear) user_table_t after = {0};
     bool may_withdraw = present->rows.count > 0 && filed->rows.count > filed->tokens;
-    user_row_list_t chosen = s_choose (present, filed), tokens = user_table_tokens (filed);
+    AUTO (s_clear_rows) user_row_list_t chosen = s_choose (present, filed);
+    user_row_list_t tokens = user_table_tokens (filed);
     command_exit_t result = dry ? COMMAND_DONE : s_send (client, &chosen, &after);
+    if (result != COMMAND_DONE)
+        return result;
     size_t sent = s_count_users (&chosen, present);
     size_t restored = dry ? sent : s_count_users (&chosen, &after);
     size_t removed = s_count_users (&tokens, filed) - s_count_users (&tokens, present);
-    if (result == COMMAND_DONE) {
-        char *users = print_count (restored, "user");
-        json_object_set_new (report, "users", json_integer ((json_int_t) restored));
-        fprintf (stderr, dry ? "would restore %s" : "restored %s", users);
-        fprintf (stderr, removed > 0 ? "; %zu left out as removed\n" : "\n", removed);
-        free (users);
-    }
-    if (result == COMMAND_DONE && restored < sent)
+    AUTO_FREE char *users = print_count (restored, "user");
+    json_object_set_new (report, "users", json_integer ((json_int_t) restored));
+    fprintf (stderr, dry ? "would restore %s" : "restored %s", users);
+    fprintf (stderr, removed > 0 ? "; %zu left out as removed\n" : "\n", removed);
+    if (restored < sent)
         command_say ("warning: the cluster has another secret, so it has refused %zu of the users; "
                      "start it with the backup's secret, or add them again",
                      sent - restored);
-    if (result == COMMAND_DONE && may_withdraw && !dry)
-        result = s_confirm_removals (client);
-    user_rows_shift (&chosen, chosen.count);
-    user_table_clear (&after);
-    return result;
+    return may_withdraw && !dry ? s_confirm_removals (client) : COMMAND_DONE;
 }
 
 command_exit_t backup_users_restore (const options_t *options, cw_client_t *client,
                                      const char *folder, const char *cluster_id, bool dry,
                                      json_t *report)
 {
-    answer_t answer = {0};
-    users_file_t filed = {0};
-    user_table_t present = {0};
+    AUTO (answer_clear) answer_t answer = {0};
+    AUTO (users_file_clear) users_file_t filed = {0};
+    AUTO (user_table_clear) user_table_t present = {0};
     char why[LIMIT_SENTENCE_BYTES];
     bool intact = users_file_load (&filed, folder, cluster_id, true, why) == 0;
     cw_status_t status = options->certificate ? s_export (&answer, client) : CW_BAD_REQUEST;
-    command_exit_t result = COMMAND_DONE;
     if (s_is_refusal (status)) {
         if (status == CW_FORBIDDEN && s_has_secret (client))
             s_tell_refusal ("import");
         else if (filed.table.tokens > 0)
             command_say ("warning: the import leaves out the users, because this cluster has no "
                          "secret");
-    } else if (status != CW_OK)
-        result = command_fail (client, status);
-    else if (!intact) {
+        return COMMAND_DONE;
+    }
+    if (status != CW_OK)
+        return command_fail (client, status);
+    if (!intact) {
         command_say ("%s, and may have removals, so no user was restored; put the file back from "
                      "a copy, or add the users again",
                      why);
-        result = COMMAND_REFUSED;
-    } else if (!filed.path)
+        return COMMAND_REFUSED;
+    }
+    if (!filed.path) {
         command_say ("the backup has no users; its follower needs a token made with --operator");
-    else if ((result = s_read_table (&answer, &present)) == COMMAND_DONE)
-        result = s_restore (client, &present, &filed.table, dry, report);
-    answer_clear (&answer);
-    user_table_clear (&present);
-    users_file_clear (&filed);
-    return result;
+        return COMMAND_DONE;
+    }
+    command_exit_t result = s_read_table (&answer, &present);
+    return result == COMMAND_DONE ? s_restore (client, &present, &filed.table, dry, report)
+                                  : result;
 }

@@ -14,6 +14,7 @@
 #include "core/key/exported_state.h"
 #include "core/key/key_diff.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "store/folder.h"
 
@@ -44,11 +45,9 @@ int backup_writer_lock (backup_writer_t *self)
     if (folder_pin_open (&self->pin, self->path) != 0)
         return s_fail (self);
     self->path = self->pin.path;
-    char *path = print_format ("%s/.lock", self->path);
+    AUTO_FREE char *path = print_format ("%s/.lock", self->path);
     self->lock = fopen (path, "ae");
-    int rc = self->lock && flock (fileno (self->lock), LOCK_EX | LOCK_NB) == 0 ? 0 : s_fail (self);
-    free (path);
-    return rc;
+    return self->lock && flock (fileno (self->lock), LOCK_EX | LOCK_NB) == 0 ? 0 : s_fail (self);
 }
 
 /* ---- outlines ---- */
@@ -167,9 +166,8 @@ int backup_writer_open (backup_writer_t *self)
 {
     char name[ROUND_FILE_NAME_BYTES];
     round_file_name (name, self->history, &self->rounds);
-    char *path = print_format ("%s/%s", self->path, name);
+    AUTO_FREE char *path = print_format ("%s/%s", self->path, name);
     int rc = s_note (self, atomic_file_open (&self->output, path, ATOMIC_FILE_SECRET, self->why));
-    free (path);
     if (rc == 0)
         round_output_open (&self->file, self->output.file, &self->rounds);
     return rc;
@@ -183,9 +181,11 @@ int backup_writer_add_record (backup_writer_t *self, round_record_t record)
 int backup_writer_add (backup_writer_t *self, bytes_t key, const object_t *object)
 {
     object_t stored = exported_state_select (object);
+    AUTO (bytes_clear)
     bytes_t state = object_live (object) > 0 ? object_encode (&stored) : bytes_view (NULL, 0);
     key_outline_t *outline = s_outline (self, state, &stored);
     const key_row_t *row = outline ? key_table_find (&self->outlines, key) : NULL;
+    AUTO (bytes_clear)
     bytes_t diff = row && row->data ? key_diff_make (row->data, outline, &stored, state)
                                     : bytes_view (NULL, 0);
     /* A diff that saves little is not worth the memory that it takes during a restore. */
@@ -195,8 +195,6 @@ int backup_writer_add (backup_writer_t *self, bytes_t key, const object_t *objec
     int rc = backup_writer_add_record (
         self, (round_record_t){key, bytes_lend (is_diff ? diff : state), is_diff});
     s_keep_outline (self, key, state.size, &outline);
-    bytes_clear (&diff);
-    bytes_clear (&state);
     free (stored.siblings.items);
     return rc;
 }

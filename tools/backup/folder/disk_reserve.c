@@ -2,12 +2,12 @@
 #include "disk_reserve.h"
 
 #include <fcntl.h>
-#include <stdlib.h>
 #include <sys/param.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define STEP_BYTES UINT64_C (65536) /* The size is a multiple of this. */
@@ -20,10 +20,8 @@ static char *s_path (const char *folder)
 static uint64_t s_held (const char *folder)
 {
     struct stat status;
-    char *path = s_path (folder);
-    uint64_t bytes = stat (path, &status) == 0 ? (uint64_t) status.st_blocks * S_BLKSIZE : 0;
-    free (path);
-    return bytes;
+    AUTO_FREE char *path = s_path (folder);
+    return stat (path, &status) == 0 ? (uint64_t) status.st_blocks * S_BLKSIZE : 0;
 }
 
 uint64_t disk_reserve_free_bytes (const char *folder)
@@ -38,21 +36,19 @@ static void s_grow (const char *folder, uint64_t bytes)
     bytes -= bytes % STEP_BYTES;
     if (bytes <= s_held (folder))
         return;
-    char *path = s_path (folder);
+    AUTO_FREE char *path = s_path (folder);
     int file = open (path, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, S_IRUSR | S_IWUSR);
     if (file >= 0) {
         (void) fallocate (file, FALLOC_FL_KEEP_SIZE, 0, (off_t) bytes);
         close (file);
     }
-    free (path);
 }
 
 uint64_t disk_reserve_release (const char *folder)
 {
     uint64_t bytes = s_held (folder);
-    char *path = s_path (folder);
+    AUTO_FREE char *path = s_path (folder);
     unlink (path);
-    free (path);
     return bytes;
 }
 

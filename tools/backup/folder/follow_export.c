@@ -19,6 +19,7 @@
 #include "tools/cli/interrupt.h"
 #include "tools/cli/service_log.h"
 #include "tools/cli/cluster_monitor.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
 #include "tools/cli/quantity.h"
@@ -87,12 +88,11 @@ static bool s_set_clock (backup_clock_t *self, cw_client_t *client)
     int64_t skew_ms = (int64_t) (timestamp_now_ms () - s_clock_min_ms (self));
     bool skewed = llabs (skew_ms) > BACKUP_FOLDER_SKEW_MS;
     if (skewed && !self->skew_logged) {
-        char *skew = print_duration ((uint64_t) llabs (skew_ms) / 1000);
+        AUTO_FREE char *skew = print_duration ((uint64_t) llabs (skew_ms) / 1000);
         command_say (
             "warning: this machine's clock is %s %s the cluster's, which dates the backup; "
             "set the clocks (NTP)",
             skew, skew_ms > 0 ? "ahead of" : "behind");
-        free (skew);
     }
     self->skew_logged = skewed;
     return true;
@@ -141,11 +141,11 @@ static uint64_t s_keep_ms (const options_t *options)
 /*  Each history ages by its own last file, so one whose follower has stopped keeps its moments. */
 command_exit_t follow_export_thin (const options_t *options)
 {
-    backup_folder_t folder;
+    const char *name = options_text (options, "--thin");
+    AUTO (folder_pin_close) folder_pin_t pin = {0};
+    AUTO (backup_folder_close) backup_folder_t folder = {.directory = -1};
     command_exit_t result = COMMAND_DONE;
     uint64_t deleted = 0;
-    const char *name = options_text (options, "--thin");
-    folder_pin_t pin = {0};
     if (backup_folder_open (&folder, folder_pin_open (&pin, name) == 0 ? pin.path : name) != 0) {
         command_say ("%s", folder_pin_reveal (&pin, folder.why));
         result = COMMAND_REFUSED;
@@ -167,12 +167,9 @@ command_exit_t follow_export_thin (const options_t *options)
         }
         deleted += thinning.deleted;
     }
-    backup_folder_close (&folder);
-    folder_pin_close (&pin);
-    char *files = print_count (deleted, "old file");
+    AUTO_FREE char *files = print_count (deleted, "old file");
     if (result == COMMAND_DONE || deleted > 0)
         fprintf (stderr, "merged and deleted %s\n", files);
-    free (files);
     return result;
 }
 
@@ -264,7 +261,8 @@ static void s_tell (follow_export_t *self)
 {
     follower_t *follower = &self->follower;
     const backup_rounds_t *round = &self->writer.rounds;
-    char *time = timestamp_print (round->ended), *why = follower->members.why;
+    AUTO_FREE char *time = timestamp_print (round->ended);
+    char *why = follower->members.why;
     if (round->whole && !self->told_whole)
         command_say ("%s can restore moments from %s on", self->writer.pin.name, time);
     else if (!round->whole && (self->told_whole || clock_now_ms () >= self->told_ms + TELL_MS)) {
@@ -279,7 +277,6 @@ static void s_tell (follow_export_t *self)
     }
     self->told_whole = round->whole;
     *why = '\0';
-    free (time);
 }
 
 /* ---- rounds ---- */
@@ -343,19 +340,19 @@ static void s_load (follow_export_t *self, backup_folder_t *folder)
 /*  Reads the folder into the tracker. If the backup cannot go on, prints why and returns false. */
 static bool s_resume (follow_export_t *self)
 {
-    backup_folder_t folder;
+    AUTO (backup_folder_close) backup_folder_t folder = {.directory = -1};
     backup_writer_t *writer = &self->writer;
     memcpy (writer->cluster_id, self->follower.members.cluster_id, sizeof writer->cluster_id);
-    bool usable = backup_folder_open (&folder, writer->path) == 0;
-    if (!usable)
+    if (backup_folder_open (&folder, writer->path) != 0) {
         command_say ("%s", folder_pin_reveal (&writer->pin, folder.why));
-    else if (folder.tip && folder.tip->rounds.undo) {
+        return false;
+    }
+    if (folder.tip && folder.tip->rounds.undo) {
         command_say ("%s is an undo folder; choose a new folder", writer->pin.name);
-        usable = false;
-    } else
-        s_load (self, &folder);
-    backup_folder_close (&folder);
-    return usable;
+        return false;
+    }
+    s_load (self, &folder);
+    return true;
 }
 
 static bool s_make_room (follow_export_t *self)
@@ -396,19 +393,16 @@ static bool s_recover (follow_export_t *self)
 static cluster_monitor_t *s_new_monitor (const options_t *options)
 {
     const char *label = options_text (options, "--label");
-    char *path = memory_string (label ? label : options_text (options, "--follow"));
+    AUTO_FREE char *path = memory_string (label ? label : options_text (options, "--follow"));
     const char *name = basename (path);
-    char *address = print_format ("backup://%s", label ? label : name);
-    cluster_monitor_t *monitor = cluster_monitor_new_unlisted (options, name, address);
-    free (address);
-    free (path);
-    return monitor;
+    AUTO_FREE char *address = print_format ("backup://%s", label ? label : name);
+    return cluster_monitor_new_unlisted (options, name, address);
 }
 
 /*  Saves one cluster. Sets `moved` if it has ended because the backup belongs to another now. */
 static command_exit_t s_follow (const options_t *options, cluster_monitor_t *monitor, bool *moved)
 {
-    follow_export_t *self = memory_new (1, sizeof *self);
+    AUTO_FREE follow_export_t *self = memory_new (1, sizeof *self);
     follower_t *follower = &self->follower;
     const char *metrics = options_text (options, "--metrics");
     self->options = options;
@@ -446,17 +440,15 @@ static command_exit_t s_follow (const options_t *options, cluster_monitor_t *mon
     backup_users_clear (&self->users);
     backup_writer_clear (&self->writer);
     bytes_clear (&self->writer.excluded);
-    free (self);
     return result;
 }
 
 command_exit_t follow_export_run (const options_t *options)
 {
     service_log_start ();
-    cluster_monitor_t *monitor = s_new_monitor (options);
+    AUTO (cluster_monitor_destroy) cluster_monitor_t *monitor = s_new_monitor (options);
     command_exit_t result = COMMAND_DONE;
     for (bool moved = true; moved && result == COMMAND_DONE;)
         result = s_follow (options, monitor, &moved);
-    cluster_monitor_destroy (&monitor);
     return result;
 }

@@ -11,6 +11,7 @@
 
 #include "tools/backup/shared/prefix_list.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 
 #define ROUNDS_FORMAT "%012" PRIu64 "-%012" PRIu64
 
@@ -127,7 +128,7 @@ static int s_flush (round_output_t *self)
     if (!self->compressor)
         self->compressor = ZSTD_createCCtx ();
     size_t room = ZSTD_compressBound (self->chunk.size);
-    uint8_t *body = memory_resize (NULL, room, 1);
+    AUTO_FREE uint8_t *body = memory_resize (NULL, room, 1);
     size_t size = self->compressor
                       ? ZSTD_compressCCtx (self->compressor, body, room, self->chunk.data,
                                            self->chunk.size, ZSTD_CLEVEL_DEFAULT)
@@ -136,7 +137,6 @@ static int s_flush (round_output_t *self)
     int rc = size == 0 || ZSTD_isError (size)
                  ? -1
                  : s_write_chunk (self, CHUNK_RECORDS, bytes_view (body, size));
-    free (body);
     buffer_trim (&self->chunk);
     self->flushed = self->records;
     return rc;
@@ -217,12 +217,10 @@ static bool s_read_chunk (const round_input_t *self, off_t offset, chunk_t *chun
     if (bytes_read_number (head + HEAD_CHECK, NUMBER_BYTES) != (uint32_t) hash ||
         chunk->end > self->size)
         return false;
-    uint8_t *body = memory_resize (NULL, size + CHECK_BYTES, 1);
+    AUTO_FREE uint8_t *body = memory_resize (NULL, size + CHECK_BYTES, 1);
     if (size > 0 && s_read_at (self->stream, body, size + CHECK_BYTES, offset + HEAD_BYTES) &&
         bytes_read_number (body + size, CHECK_BYTES) == XXH3_64bits_withSeed (body, size, hash))
-        chunk->body = bytes_own (body, size);
-    else
-        free (body);
+        chunk->body = bytes_own (AUTO_TAKE (body), size);
     return true;
 }
 
@@ -255,12 +253,11 @@ static off_t s_tail_offset (const round_input_t *self)
 
 static const char *s_read_old_tail (round_tail_t *self, FILE *stream)
 {
-    archived_t last;
+    AUTO (archived_clear) archived_t last = {0};
     const char *damage = archive_read_last (stream, &last);
     self->rounds = last.record.rounds;
     self->records = last.record.keys;
     self->bytes = bytes_take (&last.bytes);
-    archived_clear (&last);
     return damage;
 }
 

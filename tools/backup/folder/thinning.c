@@ -2,7 +2,6 @@
 #include "thinning.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <sys/file.h>
 #include <sys/param.h>
 #include <unistd.h>
@@ -12,6 +11,7 @@
 #include "client/clock.h"
 #include "disk_reserve.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 
 #define MINUTE_MS UINT64_C (60000)
 #define HOUR_MS (60 * MINUTE_MS)
@@ -194,10 +194,8 @@ static uint64_t s_delay_ms (const thinning_t *self)
 /*  Returns false if the file stays. */
 static bool s_delete (const backup_folder_t *folder, const backup_file_t *file)
 {
-    char *path = backup_folder_path (folder, file);
-    int rc = unlink (path);
-    free (path);
-    return rc == 0;
+    AUTO_FREE char *path = backup_folder_path (folder, file);
+    return unlink (path) == 0;
 }
 
 bool thinning_delete_damaged (const backup_folder_t *folder)
@@ -220,7 +218,7 @@ static size_t s_find_sources (const thinning_pass_t *self, const backup_file_t *
 {
     const backup_file_t *files = self->folder.files, *parent = merged->parent;
     bool all = !parent && s_has_expired (self->thinning, merged);
-    key_table_t ids = {0};
+    AUTO (key_table_clear) key_table_t ids = {0};
     size_t count = 0;
     key_table_add (&ids, bytes_view (&merged->rounds.id, sizeof (uint64_t)));
     for (size_t i = (size_t) (merged - files); i-- > 0 && &files[i] != parent;) {
@@ -232,7 +230,6 @@ static size_t s_find_sources (const thinning_pass_t *self, const backup_file_t *
         if (rounds->first > merged->rounds.first)
             key_table_add (&ids, bytes_view (&rounds->parent, sizeof (uint64_t)));
     }
-    key_table_clear (&ids);
     return count;
 }
 
@@ -255,17 +252,17 @@ static int s_delete_sources (thinning_pass_t *self, backup_file_t *merged, size_
 static int s_delete_all (thinning_pass_t *self)
 {
     thinning_t *thinning = self->thinning;
-    size_t *sources = memory_new (self->folder.count, sizeof *sources);
+    AUTO_FREE size_t *sources = memory_new (self->folder.count, sizeof *sources);
     uint64_t delay_ms = thinning->is_copy ? 0 : s_delay_ms (thinning);
-    int rc = 0;
     thinning->chain_bytes = 0;
-    for (backup_file_t *file = self->folder.tip; file && rc == 0; file = file->parent) {
+    for (backup_file_t *file = self->folder.tip; file; file = file->parent) {
         thinning->chain_bytes += file->bytes;
-        if (thinning->urgent || file->rounds.merged + delay_ms <= s_now_ms (self))
-            rc = s_delete_sources (self, file, sources);
+        bool due = thinning->urgent || file->rounds.merged + delay_ms <= s_now_ms (self);
+        int rc = due ? s_delete_sources (self, file, sources) : 0;
+        if (rc != 0)
+            return rc;
     }
-    free (sources);
-    return rc;
+    return 0;
 }
 
 /* ---- roots whose sources stay ---- */

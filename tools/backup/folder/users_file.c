@@ -13,6 +13,7 @@
 #include "messages/text_file.h"
 #include "tools/cli/command.h"
 #include "tools/common/atomic_file.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define PREFIX "users-"
@@ -26,6 +27,13 @@ void users_file_clear (users_file_t *self)
     user_table_clear (&self->table);
     free (self->path);
     *self = (users_file_t){0};
+}
+
+static void s_move (users_file_t *to, users_file_t *from)
+{
+    users_file_clear (to);
+    *to = *from;
+    *from = (users_file_t){0};
 }
 
 static void s_add_removals (user_table_t *to, const user_table_t *from)
@@ -89,16 +97,14 @@ static int s_read (const char *path, user_table_t *table, char *why)
 static int s_load_entry (users_file_t *self, const char *folder, const char *name, bool own,
                          char *why)
 {
-    user_table_t other = {0};
-    char *path = print_format ("%s/%s", folder, name);
+    AUTO (user_table_clear) user_table_t other = {0};
+    AUTO_FREE char *path = print_format ("%s/%s", folder, name);
     int rc = s_read (path, own ? &self->table : &other, why) == 0 ? 0 : errno == ENOENT ? 1 : -1;
     s_add_removals (&self->table, &other);
-    user_table_clear (&other);
     if (own) {
-        self->path = path;
+        self->path = AUTO_TAKE (path);
         self->time_ms = strtoull (strrchr (name, '-') + 1, NULL, 10);
-    } else
-        free (path);
+    }
     return rc;
 }
 
@@ -129,13 +135,12 @@ static int s_load (users_file_t *self, const char *folder, const char *stem, boo
 int users_file_load (users_file_t *self, const char *folder, const char *cluster_id,
                      bool all_removals, char *why)
 {
-    char *stem = s_stem (cluster_id);
+    AUTO_FREE char *stem = s_stem (cluster_id);
     int rc = 1;
     for (unsigned tries = 0; rc > 0 && tries < TRIES_COUNT; tries++) {
         users_file_clear (self);
         rc = s_load (self, folder, stem, all_removals, why);
     }
-    free (stem);
     return rc == 0 ? 0 : -1;
 }
 
@@ -145,13 +150,12 @@ size_t users_file_verify (const char *folder)
     size_t faults = 0;
     int count = scandir (folder, &entries, s_is_ours, alphasort);
     for (int i = 0; i < count; i++) {
-        users_file_t file = {0};
+        AUTO (users_file_clear) users_file_t file = {0};
         char why[LIMIT_SENTENCE_BYTES];
         if (s_load_entry (&file, folder, entries[i]->d_name, true, why) < 0) {
             command_say ("%s", why);
             faults++;
         }
-        users_file_clear (&file);
         free (entries[i]);
     }
     free (entries);
@@ -165,51 +169,42 @@ static int s_write (const char *path, const user_table_t *table, char *why)
     atomic_file_t output;
     if (atomic_file_open (&output, path, ATOMIC_FILE_SECRET, why) != 0)
         return -1;
-    buffer_t all;
+    AUTO (buffer_clear) buffer_t all = {0};
     uint8_t hash[HASH_BYTES];
-    bytes_t rows = user_rows_encode (table->rows);
+    AUTO (bytes_clear) bytes_t rows = user_rows_encode (table->rows);
     buffer_init (&all, SIZE_MAX);
     buffer_print (&all, USERS_FILE_HEAD);
     buffer_append (&all, rows.data, rows.size);
     bytes_write_number (hash, hash_bytes (buffer_view (&all)), sizeof hash);
     buffer_append (&all, hash, sizeof hash);
     fwrite (all.data, all.size, 1, output.file);
-    buffer_clear (&all);
-    bytes_clear (&rows);
     return atomic_file_commit (&output, "", true, why);
 }
 
 static bool s_is_stored (const users_file_t *self, const user_table_t *table)
 {
     char why[LIMIT_SENTENCE_BYTES];
-    user_table_t stored = {0};
-    bool same =
-        self->path && s_read (self->path, &stored, why) == 0 && stored.digest == table->digest;
-    user_table_clear (&stored);
-    return same;
+    AUTO (user_table_clear) user_table_t stored = {0};
+    return self->path && s_read (self->path, &stored, why) == 0 && stored.digest == table->digest;
 }
 
 int users_file_save (users_file_t *self, const char *folder, const char *cluster_id, bytes_t rows,
                      uint64_t now_ms, char *why)
 {
-    users_file_t next = {.time_ms = MAX (now_ms, self->time_ms + 1)};
-    int rc = user_table_decode (&next.table, rows) ? 0 : -1;
-    if (rc != 0)
+    AUTO (users_file_clear) users_file_t next = {.time_ms = MAX (now_ms, self->time_ms + 1)};
+    if (!user_table_decode (&next.table, rows)) {
         snprintf (why, LIMIT_SENTENCE_BYTES, "a node has sent malformed users");
+        return -1;
+    }
     s_add_removals (&next.table, &self->table);
-    if (rc == 0 && !s_is_stored (self, &next.table)) {
-        char *stem = s_stem (cluster_id);
-        next.path = print_format ("%s/%s%0*" PRIu64, folder, stem, (int) TIME_DIGITS, next.time_ms);
-        free (stem);
-        rc = s_write (next.path, &next.table, why);
-    }
-    if (rc != 0 || !next.path) {
-        users_file_clear (&next);
-        return rc;
-    }
+    if (s_is_stored (self, &next.table))
+        return 0;
+    AUTO_FREE char *stem = s_stem (cluster_id);
+    next.path = print_format ("%s/%s%0*" PRIu64, folder, stem, (int) TIME_DIGITS, next.time_ms);
+    if (s_write (next.path, &next.table, why) != 0)
+        return -1;
     if (self->path)
         unlink (self->path);
-    users_file_clear (self);
-    *self = next;
+    s_move (self, &next);
     return 0;
 }

@@ -6,6 +6,7 @@
 
 #include "messages/memory.h"
 #include "queue_names.h"
+#include "tools/common/cleanup.h"
 
 void key_census_clear (key_census_t *self)
 {
@@ -63,7 +64,7 @@ void key_census_count (key_census_t *self, const redis_key_t *key)
     group->kinds |= 1u << key->kind;
     queue_names_t queue = queue_names_find (key);
     for (const char *const *ending = queue.endings; ending && *ending; ending++) {
-        buffer_t prefix;
+        AUTO (buffer_clear) buffer_t prefix = {0};
         buffer_init (&prefix, SIZE_MAX);
         buffer_append (&prefix, queue.stem.data, queue.stem.size);
         buffer_append (&prefix, *ending, strlen (*ending));
@@ -73,7 +74,6 @@ void key_census_count (key_census_t *self, const redis_key_t *key)
             proposal->whole = !key_groups_is_separator (prefix.data[prefix.size - 1]);
             proposal->stem = proposal->stem || !**ending;
         }
-        buffer_clear (&prefix);
     }
 }
 

@@ -5,6 +5,7 @@
 
 #include "messages/memory.h"
 #include "tools/cli/key.h"
+#include "tools/common/cleanup.h"
 
 static redis_prefixes_t s_read (const options_t *options, const char *name)
 {
@@ -44,13 +45,12 @@ static bool s_has (const redis_prefixes_t *list, bytes_t name)
 
 static bool s_has_name (const redis_prefixes_t *list, bytes_t name)
 {
-    bool found = false;
-    for (size_t i = 0; i < list->count && !found; i++) {
-        bytes_t read = key_read (list->items[i]);
-        found = bytes_equal (name, read) || bytes_equal (name, bytes_text (list->items[i]));
-        bytes_clear (&read);
+    for (size_t i = 0; i < list->count; i++) {
+        AUTO (bytes_clear) bytes_t read = key_read (list->items[i]);
+        if (bytes_equal (name, read) || bytes_equal (name, bytes_text (list->items[i])))
+            return true;
     }
-    return found;
+    return false;
 }
 
 bool redis_choice_has (const redis_choice_t *self, bytes_t name)
@@ -63,10 +63,9 @@ bytes_t redis_choice_tracked (const redis_choice_t *self, size_t index)
 {
     bytes_t prefix = key_read_prefix (self->included.items[index]);
     for (size_t i = 0; i < self->included.count; i++) {
-        bytes_t other = key_read_prefix (self->included.items[i]);
+        AUTO (bytes_clear) bytes_t other = key_read_prefix (self->included.items[i]);
         if (bytes_begin (prefix, other) && (other.size < prefix.size || i < index))
             bytes_clear (&prefix);
-        bytes_clear (&other);
     }
     return prefix;
 }

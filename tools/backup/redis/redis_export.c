@@ -1,12 +1,11 @@
 /*  redis_export.c - see redis_export.h. */
 #include "redis_export.h"
 
-#include <stdlib.h>
-
 #include "redis_move.h"
 #include "tools/backup/feed/follower.h"
 #include "messages/memory.h"
 #include "redis_mirror.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define EVERY_MS 200u /* for which a round lists keys, and over which it spreads its reads */
@@ -147,22 +146,20 @@ static command_exit_t s_export (redis_export_t *self)
 
 command_exit_t redis_export_run (const options_t *options, cw_client_t *client)
 {
-    redis_move_t move;
-    redis_export_t *self = memory_new (1, sizeof *self);
+    AUTO (redis_move_close) redis_move_t move = {0};
+    command_exit_t result = redis_move_open (&move, options, client);
+    if (result != COMMAND_DONE)
+        return result;
+    AUTO_FREE redis_export_t *self = memory_new (1, sizeof *self);
     self->move = self->mirror.move = &move;
     self->follower = (follower_t){.every_ms = EVERY_MS,
                                   .hides_expired = true,
                                   .stop = -1,
                                   .changed = s_take_change,
                                   .argument = self};
-    command_exit_t result = redis_move_open (&move, options, client);
-    if (result == COMMAND_DONE) {
-        result = s_export (self);
-        follower_close (&self->follower);
-    }
+    result = s_export (self);
+    follower_close (&self->follower);
     redis_page_clear (&self->page);
     redis_mirror_clear (&self->mirror);
-    free (self);
-    redis_move_close (&move);
     return result;
 }

@@ -1,13 +1,12 @@
 /*  redis_import.c - see redis_import.h. */
 #include "redis_import.h"
 
-#include <stdlib.h>
-
 #include "live_import.h"
 #include "loss_watch.h"
 #include "redis_look.h"
 #include "redis_verify.h"
 #include "redis_move.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/common/secret_line.h"
 
@@ -56,7 +55,7 @@ static uint64_t s_copy_page (redis_move_t *move, redis_page_t *page)
 
 static command_exit_t s_copy_once (redis_move_t *move)
 {
-    redis_page_t page = {0};
+    AUTO (redis_page_clear) redis_page_t page = {0};
     uint64_t skipped = 0;
     loss_watch_t watch;
     loss_watch_open (&watch, move, false);
@@ -65,11 +64,9 @@ static command_exit_t s_copy_once (redis_move_t *move)
         skipped += s_copy_page (move, &page);
     loss_watch_close (&watch);
     redis_move_end_progress (move);
-    redis_page_clear (&page);
-    char *imported = print_count (move->written, "key"), *rest = print_count (skipped, "key");
+    AUTO_FREE char *imported = print_count (move->written, "key"),
+                   *rest = print_count (skipped, "key");
     fprintf (stderr, "imported %s, skipped %s\n", imported, rest);
-    free (imported);
-    free (rest);
     if (!redis_move_check_link (move, redis_source_link (move->source))) {
         command_exit_t result = redis_move_report (move);
         if (!move->source_lost)
@@ -85,20 +82,17 @@ static command_exit_t s_copy_once (redis_move_t *move)
 
 command_exit_t redis_import_run (const options_t *options, cw_client_t *client)
 {
-    redis_move_t move;
+    AUTO (redis_move_close) redis_move_t move = {0};
     command_exit_t result = redis_move_open (&move, options, client);
-    bool verifies = options_given (options, "--verify") > 0;
-    if (result == COMMAND_DONE && !verifies && move.redis.link.password &&
-        strlen (move.password) < SECRET_LINE_MIN_CHARS)
+    if (result != COMMAND_DONE)
+        return result;
+    if (options_given (options, "--verify"))
+        return redis_verify_run (&move);
+    if (move.redis.link.password && strlen (move.password) < SECRET_LINE_MIN_CHARS)
         command_say ("warning: this password has fewer than %u characters; a gateway accepts it "
                      "only with --short-password",
                      SECRET_LINE_MIN_CHARS);
-    if (result == COMMAND_DONE && verifies)
-        result = redis_verify_run (&move);
-    else if (result == COMMAND_DONE && options_given (options, "--dry-run"))
-        result = redis_look_run (&move);
-    else if (result == COMMAND_DONE)
-        result = s_keeps_table (options) ? live_import_run (&move) : s_copy_once (&move);
-    redis_move_close (&move);
-    return result;
+    if (options_given (options, "--dry-run"))
+        return redis_look_run (&move);
+    return s_keeps_table (options) ? live_import_run (&move) : s_copy_once (&move);
 }

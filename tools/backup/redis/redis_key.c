@@ -7,6 +7,7 @@
 #include "core/key/key_expiry.h"
 #include "core/key/view.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/key_copy.h"
 #include "tools/common/print.h"
 #include "tools/common/redis_layout.h"
@@ -145,9 +146,8 @@ static void s_take_item (redis_key_t *self, const key_copy_t *copy, const item_t
             print_format ("the name of a member is too long: %zu bytes", item->name.size);
         return;
     }
-    bytes_t value = key_copy_fold (copy, item);
+    AUTO (bytes_clear) bytes_t value = key_copy_fold (copy, item);
     entry_t *entry = redis_key_add (self, name, copy->type == KEY_SET ? bytes_text ("") : value);
-    bytes_clear (&value);
     const field_values_t *field = s_field (copy->read, item->plain ? item->name : name);
     if (field && field->times.items[0].ends < ends_ms)
         entry->expiry.expires_ms = field->times.items[0].ends;
@@ -167,7 +167,7 @@ void redis_key_take_state (redis_key_t *self, const whole_key_t *read)
         GIVE (get_reply, &shown, count, own.count);
     view_fields (&read->object, &view, &shown.fields);
     s_take_tail (self, &shown);
-    key_copy_t copy;
+    AUTO (key_copy_clear) key_copy_t copy = {0};
     key_copy_init (&copy, &shown, (key_details_t){0}, now_ms);
     if (key_copy_needs_details (&copy)) {
         key_copy_clear (&copy);
@@ -178,7 +178,6 @@ void redis_key_take_state (redis_key_t *self, const whole_key_t *read)
         s_take_item (self, &copy, &copy.items[i], ends_ms);
     redis_key_add_tail (self);
     self->state_digest = read->digest;
-    key_copy_clear (&copy);
     codec_clear (&get_reply_schema, &shown);
 }
 

@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/common/redis_layout.h"
 
@@ -61,12 +62,12 @@ const char *redis_link_parse (const char *url, redis_link_options_t *options)
     const char *host = has_scheme ? strchr (url, '/') + 2 : url;
     size_t size = has_scheme ? strcspn (host, "/") : strlen (host);
     bool has_port = !has_scheme || (memchr (host, ':', size) && host[size - 1] != ']');
-    char *text = print_format ("tcp://%.*s%s", (int) size, host, has_port ? "" : DEFAULT_PORT);
-    bool valid = endpoint_parse (text, &options->endpoint) == NULL;
-    free (text);
-    return valid ? s_parse_database (host + size, &options->database)
-                 : "--redis needs HOST:PORT or a URL, such as redis://127.0.0.1:6379 or "
-                   "rediss://redis.example/0";
+    AUTO_FREE char *text =
+        print_format ("tcp://%.*s%s", (int) size, host, has_port ? "" : DEFAULT_PORT);
+    if (endpoint_parse (text, &options->endpoint) != NULL)
+        return "--redis needs HOST:PORT or a URL, such as redis://127.0.0.1:6379 or "
+               "rediss://redis.example/0";
+    return s_parse_database (host + size, &options->database);
 }
 
 /* ---- failures ---- */
@@ -99,14 +100,13 @@ void redis_link_reject (redis_link_t *self, const char *command, const redisRepl
     bool transient = false;
     for (size_t i = 0; i < sizeof codes / sizeof *codes; i++)
         transient = transient || redis_link_is_error (reply, codes[i]);
-    char *text = print_text (redis_link_bytes (reply), false);
+    AUTO_FREE char *text = print_text (redis_link_bytes (reply), false);
     if (redis_link_is_error (reply, "NOAUTH"))
         redis_link_fail (self, false, memory_string ("needs a password; give --password FILE"));
     else if (reply->type == REDIS_REPLY_ERROR)
         redis_link_fail (self, transient, print_format ("refuses %s: %.300s", command, text));
     else
         redis_link_fail (self, false, print_format ("gives an unexpected reply to %s", command));
-    free (text);
 }
 
 const char *redis_link_error (const redis_link_t *self)
@@ -290,10 +290,9 @@ static void s_connect (redis_link_t *self)
 {
     const endpoint_t *endpoint = &self->options->endpoint;
     struct addrinfo *list = NULL;
-    char *port = print_format ("%u", endpoint->port);
+    AUTO_FREE char *port = print_format ("%u", endpoint->port);
     int rc =
         getaddrinfo (endpoint->host, port, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &list);
-    free (port);
     self->trouble = gai_strerror (rc);
     for (const struct addrinfo *one = list; one && !s_connect_to (self, one);)
         one = one->ai_next;
@@ -323,10 +322,8 @@ static bool s_prepare_tls (redis_link_t *self)
     if (!self->tls || !SSL_set_fd (self->tls, self->socket))
         return false;
     if (self->options->tls_name) { /* OpenSSL's macro takes no constant. */
-        char *name = memory_string (self->options->tls_name);
-        bool good = SSL_set_tlsext_host_name (self->tls, name) && s_expect (self->tls, name);
-        free (name);
-        return good;
+        AUTO_FREE char *name = memory_string (self->options->tls_name);
+        return SSL_set_tlsext_host_name (self->tls, name) && s_expect (self->tls, name);
     }
     return (endpoint.kind != HOST_NAME || SSL_set_tlsext_host_name (self->tls, endpoint.host)) &&
            s_expect (self->tls, endpoint.host);

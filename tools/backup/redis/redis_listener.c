@@ -2,6 +2,7 @@
 #include "redis_listener.h"
 
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 
 #define NAMES_BYTES (64u << 20) /* If more names wait, they count as missed. */
 #define DRAIN_COUNT 100000u     /* messages in one call, so that a busy Redis cannot hold it */
@@ -11,13 +12,12 @@ static size_t s_add_prefixes (redis_link_t *link, const redis_choice_t *choice)
 {
     size_t count = 0;
     for (size_t i = 0; i < choice->included.count; i++) {
-        bytes_t prefix = redis_choice_tracked (choice, i);
+        AUTO (bytes_clear) bytes_t prefix = redis_choice_tracked (choice, i);
         count += prefix.size > 0;
         if (link && prefix.size > 0) {
             redis_link_add (link, bytes_text ("PREFIX"));
             redis_link_add (link, prefix);
         }
-        bytes_clear (&prefix);
     }
     return count;
 }

@@ -5,6 +5,7 @@
 
 #include "tools/backup/text/entry_batch.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define PLACES (REDIS_LOADER_CONNECTIONS * REDIS_LOADER_DEPTH)
@@ -103,11 +104,10 @@ static bool s_go_on (run_t *run, job_t *job, const completion_t *completion)
 /*  A limit of one key does not stop the other keys. */
 static void s_refuse (redis_loader_t *self, redis_key_t *key, status_t status, bytes_t message)
 {
-    char *text = print_text (message, false);
+    AUTO_FREE char *text = print_text (message, false);
     free (key->refusal);
     key->refusal = print_format ("%s: %s", status_name (status), text);
     key->due = key->unserved = false;
-    free (text);
     if (!self->failed && status != STATUS_TOO_LARGE && status != STATUS_TOO_MANY_SIBLINGS &&
         status != STATUS_INTERNAL) {
         self->failed = key;
@@ -117,13 +117,12 @@ static void s_refuse (redis_loader_t *self, redis_key_t *key, status_t status, b
 
 static void s_take_state (redis_loader_t *self, redis_key_t *key, const completion_t *completion)
 {
-    whole_key_t read;
+    AUTO (whole_key_clear) whole_key_t read = {0};
     if (whole_key_decode (completion->reply, &read) != 0)
         s_refuse (self, key, STATUS_INTERNAL, bytes_text ("its state cannot be decoded"));
     else if (completion->status == STATUS_OK)
         redis_key_take_state (key, &read);
     key->known = !context_includes (&(context_t){0}, &read.object.context);
-    whole_key_clear (&read);
 }
 
 static bool s_run (redis_loader_t *self, redis_page_t *page, bool writes)

@@ -2,10 +2,10 @@
 #include "redis_look.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 
 #include "messages/memory.h"
 #include "tools/cli/key.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define ROWS_COUNT 50u /* The smaller groups share one row. */
@@ -15,21 +15,18 @@
 /*  Prints a word that a shell passes on as this prefix. */
 static void s_print_prefix (FILE *file, const char *before, const key_row_t *row)
 {
-    char *text = key_print (key_table_key (row)), *word = print_word (bytes_text (text));
+    AUTO_FREE char *text = key_print (key_table_key (row)), *word = print_word (bytes_text (text));
     fprintf (file, "%s%s", before, word);
-    free (text);
-    free (word);
 }
 
 static void s_print_proposal (const key_census_t *census, const key_row_t *row, FILE *file)
 {
     const key_proposal_t *proposal = row->data;
     if (proposal->why) {
-        char *text = redis_move_describe (
+        AUTO_FREE char *text = redis_move_describe (
             &(redis_key_t){.database = proposal->database, .name = key_table_key (row)},
             proposal->why);
         fprintf (file, "%s\n", text);
-        free (text);
     }
     bool exact = key_census_is_exact (row);
     uint64_t covered = exact ? proposal->equal : proposal->covered;
@@ -38,7 +35,7 @@ static void s_print_proposal (const key_census_t *census, const key_row_t *row, 
         others = covered > proposal->staying ? covered - proposal->staying : 0;
     if (!key_census_is_chosen (census, row) || covered == 0)
         return;
-    char *keys = print_count (covered, "key");
+    AUTO_FREE char *keys = print_count (covered, "key");
     if (proposal->kind == KEY_PROPOSAL_QUEUE) {
         s_print_prefix (file, "looks like a queue: ", row);
         fprintf (file, " (%s)\n", keys);
@@ -47,7 +44,6 @@ static void s_print_proposal (const key_census_t *census, const key_row_t *row, 
         s_print_prefix (file, "warning: the exclusion of ", row);
         fprintf (file, " leaves out %s, of which %" PRIu64 " could move\n", keys, others);
     }
-    free (keys);
 }
 
 static void s_print_advice (const key_census_t *census, FILE *file)
@@ -75,12 +71,11 @@ static void s_print_advice (const key_census_t *census, FILE *file)
 
 bool redis_look_advise (redis_move_t *move, key_census_t *census, FILE *file)
 {
-    redis_page_t page = {0};
+    AUTO (redis_page_clear) redis_page_t page = {0};
     if (key_census_propose (census) && redis_move_refresh (move))
         while (redis_source_next_names (move->source, &page))
             for (size_t i = 0; i < page.count; i++)
                 key_census_cover (census, &page.keys[i]);
-    redis_page_clear (&page);
     if (!redis_move_check_link (move, redis_source_link (move->source)))
         return false;
     s_print_advice (census, file);
@@ -116,14 +111,13 @@ static void s_print_expiring (const expiring_t *self, FILE *file)
     size_t position = 0;
     for (const key_row_t *row; (row = key_table_next (&self->groups, &position));) {
         const key_group_t *group = row->data;
-        char *text =
+        AUTO_FREE char *text =
             redis_move_describe (&(redis_key_t){.database = group->database, .name = group->shared},
                                  "has fields that expire");
         fputs (text, file);
         if (group->keys > 1)
             fprintf (file, ", like %" PRIu64 " more with its prefix", group->keys - 1);
         fputc ('\n', file);
-        free (text);
     }
     fprintf (file,
              "warning: %" PRIu64 " %s fields that expire. They move with their times, but the "
@@ -137,7 +131,7 @@ static void s_print_expiring (const expiring_t *self, FILE *file)
 /*  Takes ownership of the two texts. */
 static void s_add_row (table_t *table, char *prefix, char *database, const key_group_t *group)
 {
-    buffer_t kinds;
+    AUTO (buffer_clear) buffer_t kinds = {0};
     buffer_init (&kinds, SIZE_MAX);
     for (unsigned kind = 0; kind <= REDIS_TYPE_OTHER; kind++)
         if (group->kinds & (1u << kind))
@@ -148,14 +142,13 @@ static void s_add_row (table_t *table, char *prefix, char *database, const key_g
     table_add (table, print_bytes (group->bytes));
     table_add (table, print_format ("%" PRIu64, group->staying));
     table_add (table, memory_text (kinds.data, kinds.size));
-    buffer_clear (&kinds);
 }
 
 static void s_print_groups (const key_census_t *census, FILE *file)
 {
     key_group_t rest = census->rest;
     size_t count = ROWS_COUNT;
-    key_group_t *groups = key_groups_rank (&census->groups, &rest, &count);
+    AUTO_FREE key_group_t *groups = key_groups_rank (&census->groups, &rest, &count);
     table_t table;
     table_begin (&table, (const char *const[]){"PREFIX", ">DATABASE", ">KEYS", ">BYTES",
                                                ">CANNOT MOVE", "TYPES", NULL});
@@ -166,14 +159,13 @@ static void s_print_groups (const key_census_t *census, FILE *file)
         s_add_row (&table, memory_string ("(others)"), memory_string ("-"), &rest);
     table_print (&table, file);
     table_end (&table);
-    free (groups);
 }
 
 command_exit_t redis_look_run (redis_move_t *move)
 {
     FILE *file = move->options.json ? stderr : stdout;
-    key_census_t census = {0};
-    redis_page_t page = {0};
+    AUTO (key_census_clear) key_census_t census = {0};
+    AUTO (redis_page_clear) redis_page_t page = {0};
     expiring_t expiring = {0};
     uint64_t moving = 0, staying = 0;
     move->redis.only_looks = true;
@@ -194,18 +186,15 @@ command_exit_t redis_look_run (redis_move_t *move)
         redis_move_show_progress (move, page.count);
     }
     redis_move_end_progress (move);
-    redis_page_clear (&page);
     if (redis_move_check_link (move, redis_source_link (move->source)))
         s_print_groups (&census, file);
     if (!move->why && redis_look_advise (move, &census, file)) {
         s_print_expiring (&expiring, file);
-        char *keys = print_count (moving, "key");
+        AUTO_FREE char *keys = print_count (moving, "key");
         fflush (file);
         fprintf (stderr, "%s can move, and %" PRIu64 " cannot; nothing was written\n", keys,
                  staying);
-        free (keys);
     }
     key_groups_clear (&expiring.groups);
-    key_census_clear (&census);
     return redis_move_report (move);
 }

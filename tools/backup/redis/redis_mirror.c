@@ -6,6 +6,7 @@
 #include "messages/memory.h"
 #include "queue_names.h"
 #include "redis_look.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/common/redis_layout.h"
 
@@ -130,12 +131,11 @@ static bool s_read_cluster (redis_mirror_t *self, redis_page_t *page)
 /*  A token's prefixes hide keys from the follower. So each key is read before it is deleted. */
 bool redis_mirror_write_unseen (redis_mirror_t *self, move_cause_t cause)
 {
-    redis_page_t page = {0};
+    AUTO (redis_page_clear) redis_page_t page = {0};
     size_t position = 0;
     while (move_table_next_unseen (&self->move->table, &position, &page) &&
            s_read_cluster (self, &page) && redis_mirror_write (self, &page, cause))
         ;
-    redis_page_clear (&page);
     return !self->move->why;
 }
 
@@ -176,7 +176,7 @@ static const char *s_find_doubt (redis_mirror_t *self, const redis_key_t *ours,
 static bool s_refuse_doubtful (redis_mirror_t *self, key_census_t *census)
 {
     redis_move_t *move = self->move;
-    redis_page_t page = {0};
+    AUTO (redis_page_clear) redis_page_t page = {0};
     size_t position = 0, count = 0;
     move_table_begin_full_scan (&move->table);
     while (move_table_next_unseen (&move->table, &position, &page) &&
@@ -188,24 +188,22 @@ static bool s_refuse_doubtful (redis_mirror_t *self, key_census_t *census)
                 key_census_keep (census, &page.keys[i], doubt);
             count += doubt != NULL;
         }
-    redis_page_clear (&page);
     if (move->why || count == 0 || !redis_look_advise (move, census, stderr))
         return !move->why;
-    char *keys = print_count (count, "key");
+    AUTO_FREE char *keys = print_count (count, "key");
     redis_move_fail (move, true,
                      print_format ("nothing was written: Redis has lists, streams or a queue, and "
                                    "%s that another client may need; add the options above, or "
                                    "choose the application's keys with --prefix",
                                    keys));
-    free (keys);
     return false;
 }
 
 static bool s_scan_first (redis_mirror_t *self)
 {
     redis_move_t *move = self->move;
-    key_census_t census = {.cautious = true};
-    redis_page_t page = {0};
+    AUTO (key_census_clear) key_census_t census = {.cautious = true};
+    AUTO (redis_page_clear) redis_page_t page = {0};
     redis_move_begin_progress (move, "reading Redis");
     while (s_check_links (self) && redis_source_next (move->source, &page)) {
         s_notice_lists (self, &page);
@@ -214,10 +212,8 @@ static bool s_scan_first (redis_mirror_t *self)
         redis_move_show_progress (move, page.count);
     }
     redis_move_end_progress (move);
-    redis_page_clear (&page);
     self->scanned =
         s_check_links (self) && (!self->rules.shared || s_refuse_doubtful (self, &census));
-    key_census_clear (&census);
     return self->scanned;
 }
 
@@ -285,25 +281,23 @@ static bool s_inspect (void *argument, redis_page_t *page)
 static bool s_write_suspects (redis_mirror_t *self)
 {
     const key_table_t *labels = &self->suspects;
-    redis_page_t page = {0};
+    AUTO (redis_page_clear) redis_page_t page = {0};
     for (size_t position = 0; position < labels->used && !self->move->why;) {
         redis_page_add_label (&page, key_table_key (key_table_next (labels, &position)));
         if ((page.count >= REDIS_PAGE_KEYS || position == labels->used) &&
             s_read_cluster (self, &page))
             redis_mirror_write (self, &page, MOVE_CAUSE_CHECK);
     }
-    redis_page_clear (&page);
     return !self->move->why;
 }
 
 static bool s_scan_again (redis_mirror_t *self)
 {
     redis_move_t *move = self->move;
-    redis_page_t page = {0};
+    AUTO (redis_page_clear) redis_page_t page = {0};
     move_table_begin_full_scan (&move->table);
     while (redis_source_next (move->source, &page) && s_inspect (self, &page))
         ;
-    redis_page_clear (&page);
     size_t position = 0; /* A key that was left may be gone from Redis, and has to be written. */
     for (const key_row_t *row; (row = key_table_next (&move->table.left, &position));)
         if (row->flagged)
@@ -335,7 +329,7 @@ bool redis_mirror_check (redis_mirror_t *self)
     uint64_t written = move->written;
     if (self->listener.link || move->last)
         redis_listener_catch_up (&self->listener);
-    key_table_t names = self->listener.names;
+    AUTO (key_table_clear) key_table_t names = self->listener.names;
     self->listener.names = (key_table_t){0};
     self->scan_due = self->scan_due || self->listener.missed;
     self->listener.missed = false;
@@ -343,7 +337,6 @@ bool redis_mirror_check (redis_mirror_t *self)
                 (self->scan_due ? s_scan_again (self)
                                 : redis_move_read_names (move, &names, s_inspect, self) &&
                                       s_write_suspects (self));
-    key_table_clear (&names);
     if (good)
         key_table_clear (&self->suspects);
     self->scan_due = self->scan_due || !good;

@@ -12,6 +12,7 @@
 #include "tools/backup/shared/redis_options.h"
 #include "tools/cli/interrupt.h"
 #include "tools/cli/key.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/common/redis_layout.h"
 #include "tools/common/secret_line.h"
@@ -52,13 +53,12 @@ bool redis_move_fail (redis_move_t *self, bool fatal, char *why)
 
 void redis_move_refuse_target (redis_move_t *self, const char *target, const redis_key_t *key)
 {
-    char *name = key_print (key->name);
+    AUTO_FREE char *name = key_print (key->name);
     redis_move_fail (self, true,
                      print_format ("%s already has keys, such as \"%.100s\" in database %u; if the "
                                    "application does not write there, add --replace to overwrite "
                                    "or delete them",
                                    target, name, key->database));
-    free (name);
 }
 
 static void s_take_signals (redis_move_t *self)
@@ -86,10 +86,8 @@ bool redis_move_check_link (redis_move_t *self, const redis_link_t *link)
 
 char *redis_move_describe (const redis_key_t *key, const char *why)
 {
-    char *name = key_print (key->name);
-    char *text = print_format ("database %u, key \"%.1024s\": %s", key->database, name, why);
-    free (name);
-    return text;
+    AUTO_FREE char *name = key_print (key->name);
+    return print_format ("database %u, key \"%.1024s\": %s", key->database, name, why);
 }
 
 bool redis_move_check_loader (redis_move_t *self)
@@ -150,17 +148,16 @@ bool redis_move_refresh (redis_move_t *self)
 
 static command_exit_t s_open_cluster (redis_move_t *self)
 {
-    answer_t answer = {0};
+    AUTO (answer_clear) answer_t answer = {0};
     command_exit_t result = import_limits_ask (&self->loader.limits, self->client);
     if (result == COMMAND_DONE)
         result = command_ask (&answer, self->client, "status", NULL);
-    if (result == COMMAND_DONE) {
-        self->options.r = whole_key_read_quorum (&answer.status, self->options.r);
-        self->loader.pipeline = pipeline_new (&self->options, REDIS_LOADER_CONNECTIONS,
-                                              REDIS_LOADER_DEPTH, self->redis.link.timeout_ms);
-    }
-    answer_clear (&answer);
-    return result == COMMAND_DONE && !self->loader.pipeline ? COMMAND_REFUSED : result;
+    if (result != COMMAND_DONE)
+        return result;
+    self->options.r = whole_key_read_quorum (&answer.status, self->options.r);
+    self->loader.pipeline = pipeline_new (&self->options, REDIS_LOADER_CONNECTIONS,
+                                          REDIS_LOADER_DEPTH, self->redis.link.timeout_ms);
+    return self->loader.pipeline ? COMMAND_DONE : COMMAND_REFUSED;
 }
 
 command_exit_t redis_move_open (redis_move_t *self, const options_t *options, cw_client_t *client)
@@ -232,11 +229,10 @@ void redis_move_show_backlog (redis_move_t *self, size_t count)
     if (count == 0 || now_ms < self->round_began_ms + BEHIND_MS ||
         now_ms < self->backlog_told_ms + BEHIND_MS)
         return;
-    char *keys = print_count (count, "key");
+    AUTO_FREE char *keys = print_count (count, "key");
     progress_bar_break (&self->progress);
     fprintf (stderr, "behind: a backlog of %s; this round began %" PRIu64 " s ago\n", keys,
              (now_ms - self->round_began_ms) / 1000);
-    free (keys);
     self->backlog_told_ms = now_ms;
 }
 
@@ -246,7 +242,7 @@ void redis_move_show_backlog (redis_move_t *self, size_t count)
 bool redis_move_read_names (redis_move_t *self, const key_table_t *names,
                             bool (*take) (void *argument, redis_page_t *page), void *argument)
 {
-    redis_page_t page = {0};
+    AUTO (redis_page_clear) redis_page_t page = {0};
     size_t count;
     const unsigned *databases = redis_source_databases (self->source, &count);
     for (size_t i = 0; i < count; i++)
@@ -258,16 +254,14 @@ bool redis_move_read_names (redis_move_t *self, const key_table_t *names,
             if (redis_move_check_link (self, redis_source_link (self->source)))
                 take (argument, &page);
         }
-    redis_page_clear (&page);
     return !self->why;
 }
 
 void redis_move_name (redis_move_t *self, const redis_key_t *key, const char *why)
 {
-    char *text = redis_move_describe (key, why);
+    AUTO_FREE char *text = redis_move_describe (key, why);
     progress_bar_break (&self->progress);
     command_say ("%s", text);
-    free (text);
 }
 
 void redis_move_note (redis_move_t *self, const redis_page_t *page)
@@ -323,16 +317,14 @@ typedef struct {
 static void s_tell_state (redis_move_t *self, telling_t *telling, const char *state)
 {
     const move_table_t *table = &self->table;
-    char *keys = print_count (table->count, "key"), *writes = print_count (self->written, "write");
-    char *backlog = print_format ("; backlog: %zu", self->backlog);
+    AUTO_FREE char *keys = print_count (table->count, "key"),
+                   *writes = print_count (self->written, "write");
+    AUTO_FREE char *backlog = print_format ("; backlog: %zu", self->backlog);
     fprintf (stderr,
              "%s: %s after %s, %zu of other types, %zu refused; the last round took %" PRIu64
              " ms%s\n",
              state, keys, writes, table->unserved, table->refused, telling->round_ms,
              self->shows_backlog ? backlog : "");
-    free (backlog);
-    free (keys);
-    free (writes);
     telling->told_ms = clock_now_ms ();
     telling->told_written = self->written;
 }
@@ -406,8 +398,7 @@ command_exit_t redis_move_run (redis_move_t *self, const char *verb,
                          verb);
         return result;
     }
-    char *state = print_format ("%sed", verb);
+    AUTO_FREE char *state = print_format ("%sed", verb);
     s_tell_state (self, &telling, state);
-    free (state);
     return self->table.refused > 0 ? COMMAND_REFUSED : COMMAND_DONE;
 }

@@ -7,6 +7,7 @@
 
 #include "client/clock.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/common/redis_layout.h"
 #include "tools/common/redis_score.h"
@@ -97,9 +98,8 @@ static void s_take_type (redis_source_t *self, redis_key_t *key)
     key->unserved = key->kind >= REDIS_TYPE_LIST;
     key->type = key->unserved ? NULL : &s_types[key->kind];
     if (!key->type) {
-        char *name = print_text (redis_link_bytes (reply), false);
+        AUTO_FREE char *name = print_text (redis_link_bytes (reply), false);
         s_drop (key, print_format ("the type %.40s is not supported", name));
-        free (name);
     } else if (key->database >= REDIS_LAYOUT_DATABASES_COUNT)
         s_drop (key, print_format ("the last database is %u", REDIS_LAYOUT_DATABASES_COUNT - 1));
     else if (redis_key_stored (key, room).size == 0)

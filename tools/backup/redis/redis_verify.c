@@ -2,8 +2,8 @@
 #include "redis_verify.h"
 
 #include <poll.h>
-#include <stdlib.h>
 
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define LOOK_MS 1000    /* between two looks at the suspects */
@@ -31,10 +31,9 @@ static void s_suspect (redis_verify_t *self, const redis_key_t *key)
 
 static void s_name (redis_verify_t *self, const redis_key_t *key, const char *why)
 {
-    char *text = redis_move_describe (key, why);
+    AUTO_FREE char *text = redis_move_describe (key, why);
     progress_bar_break (&self->move->progress);
     fprintf (self->move->options.json ? stderr : stdout, "%s\n", text);
-    free (text);
     self->differing++;
 }
 
@@ -164,7 +163,8 @@ static bool s_look (redis_verify_t *self)
 
 static command_exit_t s_tell (const redis_verify_t *self)
 {
-    char *keys = print_count (self->differing > 0 ? self->differing : self->compared, "key");
+    AUTO_FREE char *keys =
+        print_count (self->differing > 0 ? self->differing : self->compared, "key");
     fflush (stdout);
     if (self->differing > 0)
         fprintf (stderr, "the two sides differ in %s", keys);
@@ -173,12 +173,10 @@ static command_exit_t s_tell (const redis_verify_t *self)
     else
         fprintf (stderr, "both sides are equal: %s", keys);
     fprintf (stderr, ", %zu of other types\n", self->move->table.unserved);
-    free (keys);
     if (self->unsettled > 0) {
-        keys = print_count (self->unsettled, "key");
+        AUTO_FREE char *unsettled = print_count (self->unsettled, "key");
         command_say ("warning: %s kept changing and differing; check that the move is running",
-                     keys);
-        free (keys);
+                     unsettled);
     }
     return self->differing > 0 ? COMMAND_ABSENT : COMMAND_DONE;
 }

@@ -1,9 +1,8 @@
 /*  stray_writes.c - see stray_writes.h. */
 #include "stray_writes.h"
 
-#include <stdlib.h>
-
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 
 #define EVERY_MS 1000u /* between two looks */
 #define SPREAD_MS 50u  /* A look spreads its reads over at most this time. */
@@ -26,18 +25,16 @@ static int s_take_change (void *argument, bytes_t stored, const whole_key_t *rea
     stray_writes_t *self = argument;
     if (!redis_move_selects (self->move, stored))
         return 0;
-    redis_page_t page = {0};
+    AUTO (redis_page_clear) redis_page_t page = {0};
     redis_key_t *key = redis_page_add_stored (&page, stored);
     redis_key_take_state (key, read);
-    bool is_stray = s_is_stray (self, key);
-    if (is_stray && self->keys.count == 0) {
-        char *text = redis_move_describe (key, "another client writes to the cluster");
+    if (!s_is_stray (self, key))
+        return 0;
+    if (self->keys.count == 0) {
+        AUTO_FREE char *text = redis_move_describe (key, "another client writes to the cluster");
         command_say ("warning: %s; if such keys differ at the end, the status is 3", text);
-        free (text);
     }
-    if (is_stray)
-        key_table_add (&self->keys, stored);
-    redis_page_clear (&page);
+    key_table_add (&self->keys, stored);
     return 0;
 }
 

@@ -2,10 +2,10 @@
 #include "moment_export.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <unistd.h>
 
 #include "core/key/contents.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 static command_exit_t s_check (int rc)
@@ -57,9 +57,8 @@ command_exit_t moment_export_finish (moment_export_t *self, uint64_t *keys)
         return COMMAND_REFUSED;
     }
     *keys = self->text.file ? self->text.keys : self->archive.keys;
-    char *count = print_count (*keys, "key");
+    AUTO_FREE char *count = print_count (*keys, "key");
     fprintf (stderr, "exported %s\n", count);
-    free (count);
     return COMMAND_DONE;
 }
 

@@ -1,7 +1,6 @@
 /*  moment_import.c - see moment_import.h. */
 #include "moment_import.h"
 
-#include <stdlib.h>
 #include <sys/param.h>
 
 #include "tools/backup/folder/backup_chain.h"
@@ -12,6 +11,7 @@
 #include "moment_restore.h"
 #include "moment_text.h"
 #include "tools/backup/shared/prefix_list.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
 #include "tools/backup/folder/users_file.h"
@@ -81,10 +81,8 @@ const char *moment_import_check (const options_t *options)
 
 static json_t *s_time (uint64_t time_ms)
 {
-    char *text = timestamp_print (time_ms);
-    json_t *json = json_string (text);
-    free (text);
-    return json;
+    AUTO_FREE char *text = timestamp_print (time_ms);
+    return json_string (text);
 }
 
 /*  Returns the cluster's time, or this machine's if there is no cluster. */
@@ -111,12 +109,11 @@ static void s_tell_damaged (moment_import_t *self, const backup_file_t *file)
 {
     if (!file || file->rounds.damaged == 0)
         return;
-    char *keys = print_count (file->rounds.damaged, "key");
+    AUTO_FREE char *keys = print_count (file->rounds.damaged, "key");
     command_say ("warning: no node could read %s, which the follower's log names; the backup has "
                  "an older state of each, or none",
                  keys);
     json_object_set_new (self->report, "damaged", json_integer ((json_int_t) file->rounds.damaged));
-    free (keys);
 }
 
 /*  Reads all files of the selected history, and lists the ranges of time that they can restore. */
@@ -175,8 +172,8 @@ static command_exit_t s_refuse (const moment_import_t *self)
     const backup_file_t *after = before;
     while ((after = backup_folder_next (&self->folder, after)) && !after->rounds.whole)
         continue;
-    char *earlier = before ? timestamp_print (before->rounds.ended) : NULL;
-    char *later = after ? timestamp_print (after->rounds.ended) : NULL;
+    AUTO_FREE char *earlier = before ? timestamp_print (before->rounds.ended) : NULL;
+    AUTO_FREE char *later = after ? timestamp_print (after->rounds.ended) : NULL;
     const char *why = self->folder.why;
     if (earlier && later)
         command_say ("%s; nothing was changed. The nearest moments are %s and %s", why, earlier,
@@ -187,8 +184,6 @@ static command_exit_t s_refuse (const moment_import_t *self)
     else
         command_say ("%s; nothing was changed. No moment can be restored", why);
     backup_salvage_advise (&self->folder);
-    free (earlier);
-    free (later);
     return COMMAND_REFUSED;
 }
 
@@ -229,7 +224,7 @@ static void s_tell_moment (const moment_import_t *self, const char *ended, const
                            uint64_t began_ms)
 {
     uint64_t now_ms = s_now_ms (self);
-    char *age = print_duration (now_ms > began_ms ? (now_ms - began_ms) / 1000 : 0);
+    AUTO_FREE char *age = print_duration (now_ms > began_ms ? (now_ms - began_ms) / 1000 : 0);
     if (self->folder.tip->rounds.ended > now_ms + BACKUP_FOLDER_SKEW_MS) {
         fprintf (stderr, "the moment is %s, with all writes before %s\n", ended, began);
         command_say ("warning: the backup's last file is dated in the future, so its moments may "
@@ -237,7 +232,6 @@ static void s_tell_moment (const moment_import_t *self, const char *ended, const
     } else
         fprintf (stderr, "the moment is %s, with all writes before %s (%s ago)\n", ended, began,
                  age);
-    free (age);
     if (self->time_ms == UINT64_MAX)
         fprintf (stderr,
                  "%s ends there; if you expected a later moment, its follower has stopped "
@@ -263,7 +257,7 @@ static void s_name_moment (moment_import_t *self)
 {
     const backup_rounds_t *round = &self->moment->rounds;
     uint64_t began_ms = s_complete_ms (self);
-    char *ended = timestamp_print (round->ended), *began = timestamp_print (began_ms);
+    AUTO_FREE char *ended = timestamp_print (round->ended), *began = timestamp_print (began_ms);
     json_object_set_new (self->report, "moment", json_string (ended));
     json_object_set_new (self->report, "complete", json_string (began));
     json_object_set_new (self->report, "history", backup_history_id (&self->folder));
@@ -275,13 +269,10 @@ static void s_name_moment (moment_import_t *self)
         s_tell_moment (self, ended, began, began_ms);
     s_tell_damaged (self, self->moment);
     if (self->moment->tail.excluded.size > 0) {
-        char *prefixes = prefix_list_print (self->moment->tail.excluded);
+        AUTO_FREE char *prefixes = prefix_list_print (self->moment->tail.excluded);
         command_say ("the backup leaves out keys that begin with %s; they stay as they are",
                      prefixes);
-        free (prefixes);
     }
-    free (ended);
-    free (began);
 }
 
 /* ---- the command ---- */
@@ -334,11 +325,9 @@ static command_exit_t s_read_time (moment_import_t *self)
     }
     self->time_ms = typed.time_ms;
     if (typed.implied) {
-        char *local = moment_text_print_local (typed.time_ms),
-             *utc = timestamp_print (typed.time_ms);
+        AUTO_FREE char *local = moment_text_print_local (typed.time_ms),
+                       *utc = timestamp_print (typed.time_ms);
         fprintf (stderr, "--at means %s, which is %s\n", local, utc);
-        free (local);
-        free (utc);
     }
     return COMMAND_DONE;
 }
@@ -365,12 +354,10 @@ static command_exit_t s_find_moment (moment_import_t *self)
 /*  A key that the moment lacks may be in another moment, or in a damaged part of the backup. */
 static command_exit_t s_check_selection (const moment_import_t *self)
 {
-    char *name = print_format (self->folder.salvages ? "the intact part of this moment of %s"
-                                                     : "this moment of %s",
-                               self->folder.path);
-    bool found = key_selection_check (&self->selection, name);
-    free (name);
-    return found ? COMMAND_DONE : COMMAND_ABSENT;
+    AUTO_FREE char *name = print_format (
+        self->folder.salvages ? "the intact part of this moment of %s" : "this moment of %s",
+        self->folder.path);
+    return key_selection_check (&self->selection, name) ? COMMAND_DONE : COMMAND_ABSENT;
 }
 
 static command_exit_t s_import (moment_import_t *self, cw_client_t *client)

@@ -3,13 +3,13 @@
 
 #include <inttypes.h>
 #include <poll.h>
-#include <stdlib.h>
 #include <sys/param.h>
 
 #include "core/key/backdating.h"
 #include "tools/backup/folder/backup_users.h"
 #include "tools/backup/folder/backup_chain.h"
 #include "tools/cli/key_scan.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 #define TICKS_MS 10 /* The versions that a restore makes of one key are dated within this span. */
@@ -74,12 +74,12 @@ static command_exit_t s_add_named (moment_import_t *self, cw_client_t *client)
     for (size_t i = 1; i < self->options->count; i++) {
         if (self->selection.found[i])
             continue;
+        AUTO (bytes_clear)
         bytes_t key = key_find (self->options, client, self->options->arguments[i]);
         cw_status_t status = cw_exists (client, key.data, key.size);
         if (status == CW_OK && !s_is_unknown (self, key) &&
             key_selection_take (&self->selection, key))
             key_table_add (&self->keys, key)->flagged = true;
-        bytes_clear (&key);
         if (status != CW_OK && status != CW_NOT_FOUND)
             return command_fail (client, status);
     }
@@ -138,15 +138,14 @@ static void s_list_key (void *argument, bytes_t key, const char *change)
             keys, json_pack ("{s:o,s:s}", "key", print_json_bytes (key), "change", change));
         return;
     }
-    char *name = key_print (key);
+    AUTO_FREE char *name = key_print (key);
     progress_bar_break (&self->rollback.progress);
     printf ("%s %s\n", change, name);
-    free (name);
 }
 
 static void s_tell_kept (const rollback_t *rollback)
 {
-    char *keys = print_count (rollback->counts.kept, "key");
+    AUTO_FREE char *keys = print_count (rollback->counts.kept, "key");
     if (!rollback->merges)
         command_say ("clients have written %s during the import, and those writes are kept", keys);
     else if (rollback->revives)
@@ -155,7 +154,6 @@ static void s_tell_kept (const rollback_t *rollback)
         command_say ("the cluster has newer values or deletes in %s, which are kept; --revive "
                      "instead of --merge brings back what was deleted",
                      keys);
-    free (keys);
 }
 
 static void s_tell (moment_import_t *self, bool dry)
@@ -171,7 +169,8 @@ static void s_tell (moment_import_t *self, bool dry)
                    (json_int_t) counts->replaced, "delete", (json_int_t) counts->deleted, "keep",
                    (json_int_t) counts->kept, "refused", (json_int_t) counts->refused, "expired",
                    (json_int_t) expired));
-    char *keys = print_count (counts->created, "key"), *values = print_count (expired, "value");
+    AUTO_FREE char *keys = print_count (counts->created, "key"),
+                   *values = print_count (expired, "value");
     if (self->rollback.merges)
         fprintf (stderr,
                  dry ? "would create %s and add to %" PRIu64 : "created %s and added to %" PRIu64,
@@ -188,8 +187,6 @@ static void s_tell (moment_import_t *self, bool dry)
     fputc ('\n', stderr);
     if (counts->kept > 0)
         s_tell_kept (&self->rollback);
-    free (keys);
-    free (values);
 }
 
 static void s_warn_of_other_cluster (moment_import_t *self)

@@ -11,6 +11,7 @@
 #include "core/key/newer_writes.h"
 #include "tools/backup/shared/temp_file.h"
 #include "tools/cli/key.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
 #include "tools/backup/shared/whole_key.h"
@@ -69,9 +70,8 @@ static bool s_has_files (const char *path)
 
 static void s_append_word (buffer_t *line, const char *text)
 {
-    char *word = print_word (bytes_text (text));
+    AUTO_FREE char *word = print_word (bytes_text (text));
     buffer_print (line, " %s", word);
-    free (word);
 }
 
 static void s_print_undo (const rollback_t *self)
@@ -81,8 +81,8 @@ static void s_print_undo (const rollback_t *self)
     size_t size = strlen (path);
     while (size > 1 && path[size - 1] == '/')
         size--;
-    char *other = print_format ("%.*s.redo", (int) size, path);
-    buffer_t line;
+    AUTO_FREE char *other = print_format ("%.*s.redo", (int) size, path);
+    AUTO (buffer_clear) buffer_t line = {0};
     buffer_init (&line, SIZE_MAX);
     s_append_word (&line, path);
     buffer_print (&line, " --at end --undo");
@@ -93,18 +93,15 @@ static void s_print_undo (const rollback_t *self)
             s_append_word (&line, value);
         }
     fprintf (stderr, "to undo this, run: cartwheel import%.*s\n", (int) line.size, line.data);
-    buffer_clear (&line);
-    free (other);
 }
 
 /* ---- one key ---- */
 
 static void s_refuse (rollback_t *self, rollback_key_t *item, bytes_t why)
 {
-    char *name = key_print (item->key);
+    AUTO_FREE char *name = key_print (item->key);
     progress_bar_break (&self->progress);
     command_say ("the key %.1024s was skipped: %.*s", name, (int) why.size, why.data);
-    free (name);
     state_draft_parts_clear (&item->parts);
     self->counts.refused++;
 }
@@ -159,25 +156,23 @@ static void s_replace (rollback_t *self, rollback_key_t *item, const object_t *p
 static void s_replace_older (rollback_t *self, rollback_key_t *item, const newer_writes_t *writes,
                              const object_t *wanted, import_rules_t rules)
 {
-    object_t replaced, restored;
+    AUTO (object_clear) object_t replaced = {0}, restored = {0};
     if (newer_writes_spare (writes, wanted, &replaced, &restored)) {
         s_count (self, item->key, &self->counts.kept);
         item->outcome = &self->counts.replaced;
         s_replace (self, item, &replaced, &restored, rules);
     } else
         s_replace (self, item, writes->present, wanted, rules);
-    object_clear (&restored);
-    object_clear (&replaced);
 }
 
 /*  `present` is the encoded state of `writes->present`. */
 static command_exit_t s_merge (rollback_t *self, rollback_key_t *item, const newer_writes_t *writes,
                                bytes_t present, const object_t *wanted, import_rules_t rules)
 {
-    object_t filed;
-    import_plan_t plan;
+    AUTO (object_clear) object_t filed = {0};
+    AUTO (import_plan_clear) import_plan_t plan = {0};
     newer_writes_exclude (writes, wanted, self->revives, &filed);
-    bytes_t state = object_encode (&filed);
+    AUTO (bytes_clear) bytes_t state = object_encode (&filed);
     rules.revive = self->revives;
     int rc = import_plan_make (state, NULL, present, rules, &plan);
     if (plan.losses_count > 0)
@@ -188,9 +183,6 @@ static command_exit_t s_merge (rollback_t *self, rollback_key_t *item, const new
         item->parts = plan.parts;
         plan.parts = (state_draft_parts_t){0};
     }
-    import_plan_clear (&plan);
-    bytes_clear (&state);
-    object_clear (&filed);
     return rc == 0 ? COMMAND_DONE : command_fail_reply ("a key's state cannot be decoded");
 }
 
@@ -199,22 +191,18 @@ static command_exit_t s_spare_newer (rollback_t *self, rollback_key_t *item,
                                      const whole_key_t *read, const object_t *wanted,
                                      import_rules_t rules)
 {
-    bytes_t state;
-    object_t surveyed = {0};
+    AUTO (bytes_clear) bytes_t state = {0};
+    AUTO (object_clear) object_t surveyed = {0};
     if (state_spool_read (&self->survey, item->key, &state) != 0)
         return s_fail_survey (self);
     const newer_writes_t writes = {self->surveyed_ms > 0 ? &surveyed : &read->object, &read->object,
                                    self->began_ms, self->surveyed_ms, rules.wall_ms};
-    command_exit_t result = COMMAND_DONE;
     if (object_decode (state, &surveyed) != 0)
-        result = command_fail_reply ("a key's state cannot be decoded");
-    else if (self->merges)
-        result = s_merge (self, item, &writes, read->reply.object, wanted, rules);
-    else
-        s_replace_older (self, item, &writes, wanted, rules);
-    object_clear (&surveyed);
-    bytes_clear (&state);
-    return result;
+        return command_fail_reply ("a key's state cannot be decoded");
+    if (self->merges)
+        return s_merge (self, item, &writes, read->reply.object, wanted, rules);
+    s_replace_older (self, item, &writes, wanted, rules);
+    return COMMAND_DONE;
 }
 
 /*  Makes the key's requests if it differs, and saves its present state. */
@@ -250,24 +238,20 @@ static command_exit_t s_plan (rollback_t *self, rollback_key_t *item, const whol
 static command_exit_t s_take_read (rollback_t *self, rollback_key_t *item,
                                    const completion_t *completion)
 {
-    whole_key_t present = {0};
-    object_t wanted = {0};
-    command_exit_t result = COMMAND_DONE;
+    AUTO (whole_key_clear) whole_key_t present = {0};
+    AUTO (object_clear) object_t wanted = {0};
     bool damaged = completion->status == STATUS_INTERNAL;
-    if (damaged && item->state.size == 0 && self->run != ROLLBACK_SURVEY)
+    if (damaged && item->state.size == 0 && self->run != ROLLBACK_SURVEY) {
         s_refuse (self, item, completion->message);
-    else if (!damaged && completion->status != STATUS_OK && completion->status != STATUS_NOT_FOUND)
-        result = pipeline_fail (completion);
-    else if ((!damaged && whole_key_decode (completion->reply, &present) != 0) ||
-             object_decode (item->state, &wanted) != 0)
-        result = command_fail_reply ("a key's state cannot be decoded");
-    else if (self->run == ROLLBACK_SURVEY)
-        result = s_survey (self, item, &present);
-    else
-        result = s_plan (self, item, &present, &wanted);
-    object_clear (&wanted);
-    whole_key_clear (&present);
-    return result;
+        return COMMAND_DONE;
+    }
+    if (!damaged && completion->status != STATUS_OK && completion->status != STATUS_NOT_FOUND)
+        return pipeline_fail (completion);
+    if ((!damaged && whole_key_decode (completion->reply, &present) != 0) ||
+        object_decode (item->state, &wanted) != 0)
+        return command_fail_reply ("a key's state cannot be decoded");
+    return self->run == ROLLBACK_SURVEY ? s_survey (self, item, &present)
+                                        : s_plan (self, item, &present, &wanted);
 }
 
 static command_exit_t s_take_write (rollback_t *self, rollback_key_t *item,
@@ -366,7 +350,7 @@ command_exit_t rollback_open (rollback_t *self, const options_t *options, cw_cli
         command_say ("%s is not empty; --undo needs a new folder", undo);
         return COMMAND_REFUSED;
     }
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     command_exit_t result = import_limits_ask (&self->limits, client);
     if (result == COMMAND_DONE)
         result = command_ask (&answer, client, "status", NULL);
@@ -378,7 +362,6 @@ command_exit_t rollback_open (rollback_t *self, const options_t *options, cw_cli
     self->options.r = whole_key_read_quorum (&answer.status, options->r);
     if (answer.status.siblings_limit > 0)
         self->limits.draft.siblings_count = answer.status.siblings_limit;
-    answer_clear (&answer);
     if (self->partitions == 0)
         return command_fail_reply ("the ring has no partitions");
     self->pipeline = pipeline_new (&self->options, ROLLBACK_CONNECTIONS, DEPTH,

@@ -2,13 +2,13 @@
 #include "cluster_time.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "client/answer.h"
 #include "client/call.h"
 #include "client/clock.h"
 #include "messages/catalogue.h"
 #include "tools/cli/node_view.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/timestamp.h"
 
 #define AGREE_MS 30000 /* The tolerance is wide, as a busy node reads others' clocks late. */
@@ -67,11 +67,10 @@ static bool s_choose (cluster_time_t *self, const status_reply_t *view, const re
 {
     member_status_list_t members = view->members;
     self->ahead_ms = s_relate (members, reading);
-    uint64_t *nodes = node_view_ids (view, BY_NODE);
+    AUTO_FREE uint64_t *nodes = node_view_ids (view, BY_NODE);
     for (size_t i = 0; i < members.count; i++)
         nodes[i] = s_shows (&members.items[i], self->ahead_ms, AGREE_MS) ? nodes[i] : 0;
     size_t votes = machines_count_ids (nodes, members.count);
-    free (nodes);
     uint64_t here_ms = timestamp_now_ms () - clock_now_us () / 1000;
     int64_t within_ms = AGREE_MS + reading->took_ms;
     if (2 * votes > node_view_count_nodes (view) || s_agree (self->ahead_ms, here_ms, within_ms))
@@ -102,7 +101,7 @@ static void s_name_wrong (cluster_time_t *self, const status_reply_t *view, byte
 
 static cw_status_t s_read_clock (cw_client_t *client, reading_t *reading)
 {
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     uint64_t sent_ms = clock_now_us () / 1000;
     cw_status_t status = answer_ask (&answer, client, "ping", NULL);
     /* With a secret, `ping` has the time, because not every user may ask `stats`. */
@@ -112,22 +111,21 @@ static cw_status_t s_read_clock (cw_client_t *client, reading_t *reading)
         sent_ms = clock_now_us () / 1000;
         status = answer_ask (&answer, client, "stats", NULL);
     }
-    if (status == CW_OK) {
-        uint64_t got_ms = clock_now_us () / 1000;
-        bytes_t node = pings ? answer.ping.node : answer.stats.node;
-        snprintf (reading->name, sizeof reading->name, "%.*s", (int) node.size, node.data);
-        reading->node = bytes_text (reading->name);
-        reading->ahead_ms = (pings ? answer.ping.time : answer.stats.time) - got_ms;
-        reading->took_ms = (int64_t) (got_ms - sent_ms);
-    }
-    answer_clear (&answer);
-    return status;
+    if (status != CW_OK)
+        return status;
+    uint64_t got_ms = clock_now_us () / 1000;
+    bytes_t node = pings ? answer.ping.node : answer.stats.node;
+    snprintf (reading->name, sizeof reading->name, "%.*s", (int) node.size, node.data);
+    reading->node = bytes_text (reading->name);
+    reading->ahead_ms = (pings ? answer.ping.time : answer.stats.time) - got_ms;
+    reading->took_ms = (int64_t) (got_ms - sent_ms);
+    return CW_OK;
 }
 
 static cw_status_t s_ask (cluster_time_t *self, cw_client_t *client, reading_t *reading,
                           bool *doubtful)
 {
-    answer_t answer;
+    AUTO (answer_clear) answer_t answer = {0};
     *self = (cluster_time_t){0};
     cw_status_t status = s_read_clock (client, reading);
     if (status == CW_OK)
@@ -140,7 +138,6 @@ static cw_status_t s_ask (cluster_time_t *self, cw_client_t *client, reading_t *
     self->took_ms = (uint64_t) reading->took_ms;
     s_name_wrong (self, &answer.status,
                   call_count_links (client) == 1 ? reading->node : bytes_view (NULL, 0));
-    answer_clear (&answer);
     return CW_OK;
 }
 

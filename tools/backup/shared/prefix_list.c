@@ -6,6 +6,7 @@
 #include "messages/memory.h"
 #include "tools/cli/command.h"
 #include "tools/cli/key.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 static int s_by_text (const void *a, const void *b)
@@ -17,10 +18,8 @@ static int s_by_text (const void *a, const void *b)
 static char *s_within (unsigned database, const char *prefix)
 {
     uint8_t room[LIMIT_KEY_BYTES];
-    bytes_t read = key_read (prefix);
-    char *text = key_print (redis_layout_prefix (room, database, read));
-    bytes_clear (&read);
-    return text;
+    AUTO (bytes_clear) bytes_t read = key_read (prefix);
+    return key_print (redis_layout_prefix (room, database, read));
 }
 
 /*  Reads N:PREFIX. Returns NULL for any other text, and for `0:`, which no prefix selects. */
@@ -38,23 +37,22 @@ const char *prefix_list_check (const options_t *options)
 {
     const char *text;
     for (size_t i = 0; (text = options_nth (options, "--exclude-in", i)); i++) {
-        char *prefix = s_read_with_database (text);
+        AUTO_FREE char *prefix = s_read_with_database (text);
         if (!prefix)
             return "--exclude-in needs a Redis database from 0 to 15 and a prefix, such as "
                    "2:views/; 2: is all of database 2";
-        free (prefix);
     }
-    bytes_t list = prefix_list_read (options);
-    bool fits = prefix_list_is_valid (list);
-    bytes_clear (&list);
-    return fits ? NULL : "the prefixes of --exclude may have at most 64 KB together";
+    AUTO (bytes_clear) bytes_t list = prefix_list_read (options);
+    return prefix_list_is_valid (list)
+               ? NULL
+               : "the prefixes of --exclude may have at most 64 KB together";
 }
 
 bytes_t prefix_list_read (const options_t *options)
 {
     size_t plain = options_given (options, "--exclude");
     size_t count = plain + options_given (options, "--exclude-in");
-    char **prefixes = memory_new (count, sizeof *prefixes);
+    AUTO_FREE char **prefixes = memory_new (count, sizeof *prefixes);
     for (size_t i = 0; i < plain; i++) {
         const char *text = options_nth (options, "--exclude", i);
         prefixes[i] = options_given (options, "--database")
@@ -71,7 +69,6 @@ bytes_t prefix_list_read (const options_t *options)
             buffer_append (&list, prefixes[i], strlen (prefixes[i]) + 1);
     while (count > 0)
         free (prefixes[--count]);
-    free (prefixes);
     return buffer_take (&list);
 }
 
@@ -123,25 +120,21 @@ void prefix_list_warn (bytes_t unmatched)
 {
     if (unmatched.size == 0)
         return;
-    char *prefixes = prefix_list_print (unmatched);
+    AUTO_FREE char *prefixes = prefix_list_print (unmatched);
     command_say (
         "warning: no key begins with %s, so nothing is left out for that; for the keys of a "
         "Redis database, use --exclude-in N:PREFIX",
         prefixes);
-    free (prefixes);
 }
 
 char *prefix_list_print (bytes_t list)
 {
     const char *prefix;
-    buffer_t words;
+    AUTO (buffer_clear) buffer_t words = {0};
     buffer_init (&words, SIZE_MAX);
     for (size_t at = 0; (prefix = s_next (list, &at));) {
-        char *word = print_word (bytes_text (prefix));
+        AUTO_FREE char *word = print_word (bytes_text (prefix));
         buffer_print (&words, "%s%s", words.size == 0 ? "" : at < list.size ? ", " : " or ", word);
-        free (word);
     }
-    char *text = memory_text (words.data, words.size);
-    buffer_clear (&words);
-    return text;
+    return memory_text (words.data, words.size);
 }

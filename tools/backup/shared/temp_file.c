@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "store/folder.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
 static const char *s_folder (void)
@@ -20,10 +21,9 @@ const char *temp_file_strerror (int error)
 
 FILE *temp_file_open (void)
 {
-    char *path = print_format ("%s/cartwheel-XXXXXX", s_folder ());
+    AUTO_FREE char *path = print_format ("%s/cartwheel-XXXXXX", s_folder ());
     int descriptor = mkstemp (path);
     if (descriptor >= 0)
         unlink (path);
-    free (path);
     return descriptor >= 0 ? fdopen (descriptor, "w+") : NULL;
 }

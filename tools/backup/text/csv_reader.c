@@ -11,6 +11,7 @@
 #include "expiry_time.h"
 #include "messages/memory.h"
 #include "tools/cli/command.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/json_text.h"
 #include "messages/utf8.h"
 
@@ -217,7 +218,7 @@ static bool s_is_header (csv_reader_t *self, bytes_t line)
  *  of the first, or 0. */
 static uint64_t s_find_header (csv_reader_t *self)
 {
-    buffer_t row;
+    AUTO (buffer_clear) buffer_t row = {0};
     buffer_init (&row, HEADER_BYTES);
     uint64_t first = 1, found = 0;
     size_t line_at = 0;
@@ -239,7 +240,6 @@ static uint64_t s_find_header (csv_reader_t *self)
         line_at = row.size = quoted ? row.size : 0;
     }
     self->header_too_long = row.overflowed;
-    buffer_clear (&row);
     return found;
 }
 
@@ -267,11 +267,12 @@ static bool s_take_header (csv_reader_t *self, const char *name)
         return false;
     }
     bool all = layout->fields || layout->json, valid = true;
-    json_t *seen = json_object ();
+    json_auto_t *seen = json_object ();
     for (size_t i = 0; valid && i < json_array_size (self->cells); i++) {
         bytes_t title = line_reader_trim (s_cell (self, i));
         const char *known = s_known_name (self, title);
-        char *column = known ? memory_string (known) : memory_text (title.data, title.size);
+        AUTO_FREE char *column =
+            known ? memory_string (known) : memory_text (title.data, title.size);
         bool taken = known || (all && title.size > 0) || entry_layout_is_expiry (layout, title);
         valid = !taken || (utf8_is_text (title) && !memchr (title.data, 0, title.size));
         if (!valid)
@@ -286,13 +287,10 @@ static bool s_take_header (csv_reader_t *self, const char *name)
         else if (i == self->unnamed)
             command_say ("%s: column %zu has no name, and is ignored", name, ++self->unnamed);
         json_array_append_new (self->header, taken && valid ? json_string (column) : json_null ());
-        char *advice = entry_layout_advise (layout, title);
+        AUTO_FREE char *advice = entry_layout_advise (layout, title);
         if (advice)
             command_say ("%s: the column %s", name, advice);
-        free (advice);
-        free (column);
     }
-    json_decref (seen);
     return valid;
 }
 

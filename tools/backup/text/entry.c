@@ -11,6 +11,7 @@
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "tools/common/base64.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/json_text.h"
 #include "tools/common/print.h"
 
@@ -170,17 +171,14 @@ static char *s_both (const char *one, const char *other)
 /*  An error about a line that may have columns of its own. */
 static char *s_lacks (bytes_t object, const char *name)
 {
-    buffer_t names;
+    AUTO (buffer_clear) buffer_t names = {0};
     buffer_init (&names, NAMES_BYTES);
     for (json_text_items_t at = json_text_items (object);
          !names.overflowed && json_text_next (&at);)
         buffer_print (&names, "%s%.*s", names.size ? ", " : "", s_shown (at.name), at.name.data);
     buffer_print (&names, "%s", names.size ? "" : "none");
-    char *error =
-        print_format ("\"%s\" is missing; the members are %.*s%s; " ENTRY_LAYOUT_HINT, name,
-                      (int) names.size, names.data, names.overflowed ? " and more" : "");
-    buffer_clear (&names);
-    return error;
+    return print_format ("\"%s\" is missing; the members are %.*s%s; " ENTRY_LAYOUT_HINT, name,
+                         (int) names.size, names.data, names.overflowed ? " and more" : "");
 }
 
 /*  Finds a member that has to be there. */
@@ -201,11 +199,9 @@ static char *s_find (bytes_t object, const char *name, bytes_t *member)
 
 static bool s_is_expiry (const entry_layout_t *layout, bytes_t json_name)
 {
-    bytes_t name = {0};
-    bool is = layout->expiry && json_text_bytes (json_name, &name) &&
-              entry_layout_is_expiry (layout, name);
-    bytes_clear (&name);
-    return is;
+    AUTO (bytes_clear) bytes_t name = {0};
+    return layout->expiry && json_text_bytes (json_name, &name) &&
+           entry_layout_is_expiry (layout, name);
 }
 
 /*  `layout` is NULL for an object inside a line. */
@@ -257,11 +253,10 @@ static bytes_t s_unguard (bytes_t text)
 
 static char *s_read_base64 (bytes_t coded, const char *name, bytes_t *bytes)
 {
-    bytes_t text;
+    AUTO (bytes_clear) bytes_t text = {0};
     bool valid = json_text_bytes (coded, &text) && json_text_is (coded, '"');
     valid = base64_decode (s_unguard (text), sodium_base64_VARIANT_ORIGINAL, " \r\n", bytes) == 0 &&
             valid;
-    bytes_clear (&text);
     return valid ? NULL : s_wrong (name, coded, "base64 with its padding");
 }
 
@@ -281,7 +276,7 @@ static char *s_read_bytes (bytes_t plain, bytes_t coded, const char *name, bytes
         coded = s_unwrap (plain);
         return coded.size ? s_read_base64 (coded, name, bytes) : s_read_text (plain, name, bytes);
     }
-    bytes_t text = {0};
+    AUTO (bytes_clear) bytes_t text = {0};
     char *error = s_read_base64 (coded, name, bytes);
     if (!error && plain.size > 0)
         error = s_read_text (plain, name, &text);
@@ -289,7 +284,6 @@ static char *s_read_bytes (bytes_t plain, bytes_t coded, const char *name, bytes
         !bytes_equal (s_unguard (text), *bytes))
         error = print_format (
             "the %s is given twice, as text and in base64, and the two differ; remove one", name);
-    bytes_clear (&text);
     return error;
 }
 
@@ -345,12 +339,10 @@ static char *s_read_key (bytes_t plain, bytes_t coded, const char *prefix, bytes
 /*  A short value as a C string, which the caller frees. It is empty for any other value. */
 static char *s_word (bytes_t json)
 {
-    bytes_t bytes = {0};
+    AUTO (bytes_clear) bytes_t bytes = {0};
     bool valid = json.size <= NUMBER_BYTES && json_text_bytes (json, &bytes) &&
                  !memchr (bytes.data, 0, bytes.size);
-    char *word = memory_text (bytes.data, valid ? bytes.size : 0);
-    bytes_clear (&bytes);
-    return word;
+    return memory_text (bytes.data, valid ? bytes.size : 0);
 }
 
 /*  An integer, also as 5.0 or 5e3, or in a string. There "5.0" and "5,00" are 5; "5.000" may be
@@ -358,24 +350,23 @@ static char *s_word (bytes_t json)
 static bool s_read_integer (bytes_t json, int64_t min, int64_t max, int64_t *number)
 {
     json = extended_json_number (json);
-    char *text = s_word (json), *end;
+    AUTO_FREE char *text = s_word (json);
+    char *end;
     errno = 0;
     *number = strtoll (text, &end, 10);
     bool whole = end != text && errno == 0;
     /* Accept R's 1e+05 in a string, but not a spreadsheet's 1.23457E+11, which has lost digits. */
     if (whole && *end && (!json_text_is (json, '"') || strstr (text, "e+"))) {
-        json_t *parsed = json_loads (text, JSON_DECODE_ANY, NULL);
+        json_auto_t *parsed = json_loads (text, JSON_DECODE_ANY, NULL);
         double real = json_real_value (parsed);
         bool exact = real >= (double) -LIMIT_COUNT_MAX && real <= (double) LIMIT_COUNT_MAX;
         *number = exact ? (int64_t) real : min - 1;
         whole = parsed && real >= (double) *number && real <= (double) *number;
-        json_decref (parsed);
     } else {
         if ((*end == '.' || *end == ',') && end[1] == '0')
             end += end[2] == '0' ? 3 : 2;
         whole = whole && end[strspn (end, " ")] == '\0';
     }
-    free (text);
     return whole && *number >= min && *number <= max;
 }
 
@@ -530,24 +521,22 @@ static char *s_add_object (entries_t *self, const members_t *members, level_t le
 static char *s_add_named (entries_t *self, bytes_t object, const char *key, entry_t entry)
 {
     char *error = NULL;
-    json_t *seen = json_object ();
+    json_auto_t *seen = json_object ();
     for (json_text_items_t at = json_text_items (object); !error && json_text_next (&at);) {
         bool null = json_text_is (at.value, 'n');
         if (key && (null || json_text_equals (at.name, key)))
             continue;
         bytes_t none = {0};
         error = s_read_name (at.name, none, "field", LIMIT_FIELD_BYTES, &entry.field);
-        char *name = print_ascii (error ? none : entry.field, true);
+        AUTO_FREE char *name = print_ascii (error ? none : entry.field, true);
         if (!error && json_object_get (seen, name))
             error = s_twice (at.name);
         if (!error)
             error = key ? s_add_text (self, at.value, entry)
                         : s_add_value (self, null ? none : at.value, none, entry);
         json_object_set_new (seen, name, json_null ());
-        free (name);
         bytes_clear (&entry.field);
     }
-    json_decref (seen);
     return error;
 }
 
@@ -612,7 +601,7 @@ static char *s_add_line (entries_t *self, bytes_t object, const entry_layout_t *
 /*  Adds the object without its member `key` as one value. */
 static char *s_add_rest (entries_t *self, bytes_t object, const char *key, entry_t entry)
 {
-    buffer_t rest;
+    AUTO (buffer_clear) buffer_t rest = {0};
     buffer_init (&rest, object.size);
     buffer_append (&rest, "{", 1);
     for (json_text_items_t at = json_text_items (object); json_text_next (&at);) {
@@ -625,9 +614,7 @@ static char *s_add_rest (entries_t *self, bytes_t object, const char *key, entry
     }
     buffer_append (&rest, "}", 1);
     entry.value = buffer_view (&rest);
-    char *error = s_add (self, &entry);
-    buffer_clear (&rest);
-    return error;
+    return s_add (self, &entry);
 }
 
 static char *s_add_own (entries_t *self, bytes_t object, const entry_layout_t *layout,

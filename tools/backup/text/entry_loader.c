@@ -8,6 +8,7 @@
 #include "core/key/contents.h"
 #include "messages/memory.h"
 #include "tools/cli/pipeline.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/progress_bar.h"
 #include "tools/common/print.h"
 
@@ -372,10 +373,9 @@ static command_exit_t s_take_refusal (loader_t *self, job_t *job, const completi
 {
     status_t status = completion->status;
     progress_bar_break (&self->progress);
-    char *why = print_text (completion->message, false);
+    AUTO_FREE char *why = print_text (completion->message, false);
     command_say ("%s, line %" PRIu64 ": %s: %s", self->name, s_entry (job)->line,
                  status_name (status), why);
-    free (why);
     if (status == STATUS_TIMEOUT || status == STATUS_UNKNOWN)
         return COMMAND_LATE;
     if (status != STATUS_TOO_LARGE && status != STATUS_TOO_MANY_SIBLINGS)
@@ -481,9 +481,8 @@ static command_exit_t s_take (loader_t *self, job_t *job, const completion_t *co
 
 static void s_print_part (const char *before, uint64_t count, const char *noun, const char *after)
 {
-    char *text = print_count (count, noun);
+    AUTO_FREE char *text = print_count (count, noun);
     fprintf (stderr, "%s%s%s", before, text, after);
-    free (text);
 }
 
 static void s_print_summary (const loader_t *self)

@@ -12,6 +12,7 @@
 #include "line_reader.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/json_text.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
@@ -55,11 +56,9 @@ static bool s_is_no_time (bytes_t text)
 
 static bool s_has_text (bytes_t json, bool (*matches) (bytes_t text))
 {
-    bytes_t text = {0};
-    bool has = json.size <= TEXT_BYTES && json_text_bytes (extended_json_number (json), &text) &&
-               matches (line_reader_trim (text));
-    bytes_clear (&text);
-    return has;
+    AUTO (bytes_clear) bytes_t text = {0};
+    return json.size <= TEXT_BYTES && json_text_bytes (extended_json_number (json), &text) &&
+           matches (line_reader_trim (text));
 }
 
 bool expiry_time_is_missing (bytes_t json)
@@ -85,11 +84,9 @@ static bool s_read_number (char *text, bool quoted, double *number)
         *after = '.';
     while (digits[0] == '0' && digits + 1 < after)
         digits++;
-    json_t *parsed = json_loads (digits, JSON_DECODE_ANY | JSON_DECODE_INT_AS_REAL, NULL);
+    json_auto_t *parsed = json_loads (digits, JSON_DECODE_ANY | JSON_DECODE_INT_AS_REAL, NULL);
     *number = json_real_value (parsed);
-    bool valid = json_is_real (parsed);
-    json_decref (parsed);
-    return valid;
+    return json_is_real (parsed);
 }
 
 static const char *s_take_number (double number, bool is_ms, uint64_t *time_ms)
@@ -131,41 +128,34 @@ static const char *s_read_date (const char *text, uint64_t *time_ms)
 
 static const char *s_read_value (bytes_t json, uint64_t *time_ms)
 {
-    bytes_t date = extended_json_unwrap (json, "$date"), bytes = {0};
+    bytes_t date = extended_json_unwrap (json, "$date");
+    AUTO (bytes_clear) bytes_t bytes = {0};
     bytes_t value = extended_json_number (date);
     bool valid = json_text_bytes (value, &bytes) && !memchr (bytes.data, 0, bytes.size);
     bytes_t word = valid ? line_reader_trim (bytes) : bytes_text ("");
-    char *text = memory_text (word.data, word.size);
-    bytes_clear (&bytes);
+    AUTO_FREE char *text = memory_text (word.data, word.size);
     double number;
-    const char *wanted = s_read_number (text, json_text_is (value, '"'), &number)
-                             ? s_take_number (number, date.data != json.data, time_ms)
-                             : s_read_date (text, time_ms);
-    free (text);
-    return wanted;
+    return s_read_number (text, json_text_is (value, '"'), &number)
+               ? s_take_number (number, date.data != json.data, time_ms)
+               : s_read_date (text, time_ms);
 }
 
 const char *expiry_time_read (bytes_t json, uint64_t *time_ms)
 {
-    bytes_t text = {0};
-    if (json.size > TEXT_BYTES || !json_text_bytes (json, &text)) {
-        bytes_clear (&text);
+    AUTO (bytes_clear) bytes_t text = {0};
+    if (json.size > TEXT_BYTES || !json_text_bytes (json, &text))
         return ANY_TIME;
-    }
     /* A cell of CSV has an object as text. */
     bytes_t inner = line_reader_trim (text);
     bool is_object = json_text_is (inner, '{') && !json_text_check (inner, &(size_t){0});
-    const char *wanted = s_read_value (is_object ? inner : json, time_ms);
-    bytes_clear (&text);
-    return wanted;
+    return s_read_value (is_object ? inner : json, time_ms);
 }
 
 uint64_t expiry_time_read_dynamodb (bytes_t json, uint64_t now_ms)
 {
-    json_t *parsed = json_loadb ((const char *) json.data, json.size,
-                                 JSON_DECODE_ANY | JSON_DECODE_INT_AS_REAL, NULL);
+    json_auto_t *parsed = json_loadb ((const char *) json.data, json.size,
+                                      JSON_DECODE_ANY | JSON_DECODE_INT_AS_REAL, NULL);
     double seconds = json_real_value (parsed), ahead_s = seconds - (double) now_ms / 1000;
-    json_decref (parsed);
     bool expires = seconds > 0 && ahead_s >= -DYNAMODB_MAX_AGE_S && ahead_s <= LIMIT_TTL_S;
     return expires ? (uint64_t) (seconds * 1000 + 0.5) : 0;
 }
@@ -188,29 +178,24 @@ static char *s_find_zone (const char *zone)
                              minutes % 60);
     }
     const char *folder = getenv ("TZDIR");
-    char *value = print_format (":%s/%s", folder && *folder ? folder : "/usr/share/zoneinfo", zone);
+    AUTO_FREE char *value =
+        print_format (":%s/%s", folder && *folder ? folder : "/usr/share/zoneinfo", zone);
     char magic[4] = "";
     FILE *file = fopen (value + 1, "rbe");
     bool known = file && fread (magic, sizeof magic, 1, file) == 1 && !memcmp (magic, "TZif", 4);
     if (file)
         fclose (file);
-    if (known)
-        return value;
-    free (value);
-    return NULL;
+    return known ? AUTO_TAKE (value) : NULL;
 }
 
 bool expiry_time_knows_zone (const char *zone)
 {
-    char *value = s_find_zone (zone);
-    bool known = value != NULL;
-    free (value);
-    return known;
+    AUTO_FREE char *value = s_find_zone (zone);
+    return value != NULL;
 }
 
 void expiry_time_use_zone (const char *zone)
 {
-    char *value = s_find_zone (zone);
+    AUTO_FREE char *value = s_find_zone (zone);
     s_has_zone = value && setenv ("TZ", value, 1) == 0;
-    free (value);
 }

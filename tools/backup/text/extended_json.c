@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "tools/common/base64.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/json_text.h"
 
 #define UUID_BYTES 16u
@@ -42,7 +43,8 @@ bytes_t extended_json_number (bytes_t json)
 /*  Writes {"base64": ..., "subType": "04"} as a string in quotes, or returns false. */
 static bool s_write_uuid (bytes_t binary, char *room)
 {
-    bytes_t coded = {0}, bytes = {0};
+    bytes_t coded = {0};
+    AUTO (bytes_clear) bytes_t bytes = {0};
     bool is_uuid = false;
     for (json_text_items_t at = json_text_items (binary); json_text_next (&at);) {
         if (json_text_equals (at.name, "base64") && json_text_is (at.value, '"'))
@@ -50,17 +52,16 @@ static bool s_write_uuid (bytes_t binary, char *room)
         if (json_text_equals (at.name, "subType"))
             is_uuid = json_text_equals (at.value, "04") || json_text_equals (at.value, "4");
     }
-    is_uuid = is_uuid && base64_decode (coded, sodium_base64_VARIANT_ORIGINAL, "", &bytes) == 0 &&
-              bytes.size == UUID_BYTES;
-    if (is_uuid)
-        snprintf (room, EXTENDED_JSON_ID_BYTES, "\"%08x-%04x-%04x-%04x-%012" PRIx64 "\"",
-                  (uint32_t) bytes_read_number (bytes.data, 4),
-                  (uint16_t) bytes_read_number (bytes.data + 4, 2),
-                  (uint16_t) bytes_read_number (bytes.data + 6, 2),
-                  (uint16_t) bytes_read_number (bytes.data + 8, 2),
-                  bytes_read_number (bytes.data + 10, 6) & 0xffffffffffff);
-    bytes_clear (&bytes);
-    return is_uuid;
+    if (!is_uuid || base64_decode (coded, sodium_base64_VARIANT_ORIGINAL, "", &bytes) != 0 ||
+        bytes.size != UUID_BYTES)
+        return false;
+    snprintf (room, EXTENDED_JSON_ID_BYTES, "\"%08x-%04x-%04x-%04x-%012" PRIx64 "\"",
+              (uint32_t) bytes_read_number (bytes.data, 4),
+              (uint16_t) bytes_read_number (bytes.data + 4, 2),
+              (uint16_t) bytes_read_number (bytes.data + 6, 2),
+              (uint16_t) bytes_read_number (bytes.data + 8, 2),
+              bytes_read_number (bytes.data + 10, 6) & 0xffffffffffff);
+    return true;
 }
 
 /*  Writes a number such as 8.0 or 1.2E+07 as an integer, or returns false. */
@@ -69,11 +70,11 @@ static bool s_write_whole (bytes_t number, char *room)
     size_t digits = 0;
     for (size_t i = 0; i < number.size && tolower (number.data[i]) != 'e'; i++)
         digits += isdigit (number.data[i]) != 0;
-    json_t *parsed = json_loadb ((const char *) number.data, number.size, JSON_DECODE_ANY, NULL);
+    json_auto_t *parsed =
+        json_loadb ((const char *) number.data, number.size, JSON_DECODE_ANY, NULL);
     double real = json_real_value (parsed);
     bool exact =
         json_is_real (parsed) && digits <= EXACT_DIGITS && real > -EXACT_MAX && real < EXACT_MAX;
-    json_decref (parsed);
     int64_t whole = exact ? (int64_t) real : 0;
     snprintf (room, EXTENDED_JSON_ID_BYTES, "%" PRId64, whole);
     return exact && real >= (double) whole && real <= (double) whole;

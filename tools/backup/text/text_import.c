@@ -2,7 +2,6 @@
 #include "text_import.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "csv_reader.h"
@@ -12,6 +11,7 @@
 #include "messages/memory.h"
 #include "tools/backup/shared/temp_file.h"
 #include "tools/cli/key.h"
+#include "tools/common/cleanup.h"
 #include "tools/common/json_text.h"
 #include "tools/common/print.h"
 #include "messages/utf8.h"
@@ -89,11 +89,10 @@ static char *s_check_record (const text_import_t *self, const text_record_t *rec
 /*  Returns true the first time that a member has this name. */
 static bool s_is_new (json_t *names, bytes_t name)
 {
-    char *text = memory_text (name.data, name.size < 100 ? name.size : 100);
+    AUTO_FREE char *text = memory_text (name.data, name.size < 100 ? name.size : 100);
     bool is_new = !json_object_get (names, text);
     if (is_new)
         json_object_set_new_nocheck (names, text, json_null ());
-    free (text);
     return is_new;
 }
 
@@ -106,7 +105,7 @@ static void s_note_members (text_import_t *self, bytes_t object)
         return;
     self->has_members = true;
     for (json_text_items_t at = json_text_items (object); json_text_next (&at);) {
-        bytes_t name = {0};
+        AUTO (bytes_clear) bytes_t name = {0};
         json_text_bytes (at.name, &name);
         bool is_expiry = entry_layout_is_expiry (layout, name);
         self->has_expiry = self->has_expiry || is_expiry;
@@ -115,11 +114,9 @@ static void s_note_members (text_import_t *self, bytes_t object)
             !json_text_equals (at.name, layout->value) && s_is_new (self->ignored, at.name))
             command_say ("%s: the member %.*s is ignored", self->name,
                          (int) (at.name.size < 100 ? at.name.size : 100), at.name.data);
-        char *advice = entry_layout_advise (layout, name);
+        AUTO_FREE char *advice = entry_layout_advise (layout, name);
         if (advice && s_is_new (self->advised, name))
             command_say ("%s: the member %s", self->name, advice);
-        free (advice);
-        bytes_clear (&name);
     }
 }
 
@@ -127,8 +124,8 @@ static void s_note_members (text_import_t *self, bytes_t object)
  *  long may have no end. */
 static bool s_take (text_import_t *self, const text_record_t *record, uint64_t last)
 {
-    entries_t entries = {0};
-    char *error = s_check_record (self, record);
+    AUTO (entries_clear) entries_t entries = {0};
+    AUTO_FREE char *error = s_check_record (self, record);
     if (!error)
         error = entries_parse (&entries, record->json, &self->how->layout, record->line,
                                cluster_time_ms (&self->limits.time));
@@ -141,8 +138,6 @@ static bool s_take (text_import_t *self, const text_record_t *record, uint64_t l
         entry_spool_add (self->spool, &entries.items[i]);
     if (error)
         s_reject (self, record, last, error);
-    free (error);
-    entries_clear (&entries);
     return !entry_spool_error (self->spool) && (!record->too_long || self->how->skip_bad);
 }
 
@@ -151,7 +146,7 @@ static void s_take_pairs (text_import_t *self, const text_record_t *object)
     command_say ("%s is one object; each of its members becomes a key", self->name);
     text_record_t pair = {.line = object->line};
     const uint8_t *counted = object->json.data;
-    buffer_t text;
+    AUTO (buffer_clear) buffer_t text = {0};
     buffer_init (&text, SIZE_MAX);
     for (json_text_items_t at = json_text_items (object->json); json_text_next (&at);) {
         while (counted < at.name.data)
@@ -162,13 +157,12 @@ static void s_take_pairs (text_import_t *self, const text_record_t *object)
         if (!s_take (self, &pair, pair.line))
             break;
     }
-    buffer_clear (&text);
 }
 
 /*  False if no record has the member for the expiry time: its name is then likely mistyped. */
 static bool s_read_json (text_import_t *self)
 {
-    json_reader_t reader;
+    AUTO (json_reader_clear) json_reader_t reader = {0};
     text_record_t record;
     json_reader_init (&reader, &self->lines, self->record_bytes);
     for (bool first = true; json_reader_next (&reader, &record); first = false)
@@ -177,7 +171,6 @@ static bool s_read_json (text_import_t *self)
             s_take_pairs (self, &record);
         else if (!s_take (self, &record, reader.line))
             break;
-    json_reader_clear (&reader);
     const entry_layout_t *layout = &self->how->layout;
     if (!layout->expiry || !self->has_members || self->has_expiry)
         return true;
@@ -189,6 +182,7 @@ static bool s_read_json (text_import_t *self)
 /*  False if the file has no valid header, or has escapes. */
 static bool s_read_csv (text_import_t *self)
 {
+    AUTO (csv_reader_destroy)
     csv_reader_t *reader =
         csv_reader_new (&self->lines, self->name, &self->how->layout, self->record_bytes);
     if (!reader)
@@ -197,7 +191,6 @@ static bool s_read_csv (text_import_t *self)
     while (csv_reader_next (reader, &row) && s_take (self, &row, self->lines.line_number))
         ;
     uint64_t line = self->how->keep_backslashes ? 0 : csv_reader_escaped_line (reader);
-    csv_reader_destroy (&reader);
     if (line > 0)
         command_say ("%s, line %" PRIu64
                      ": the file seems to have backslash escapes, as PostgreSQL's COPY and `mysql "
@@ -229,7 +222,7 @@ static bool s_read (text_import_t *self, FILE *file)
 static command_exit_t s_write (text_import_t *self)
 {
     command_exit_t result = COMMAND_REFUSED;
-    char *bad = print_count (self->bad_lines, "bad line");
+    AUTO_FREE char *bad = print_count (self->bad_lines, "bad line");
     size_t keys = entry_spool_sort (self->spool);
     if (self->bad_lines && (!self->how->skip_bad || keys == 0))
         command_say ("%s; nothing was imported%s", bad,
@@ -239,24 +232,19 @@ static command_exit_t s_write (text_import_t *self)
         if (self->bad_lines)
             command_say ("%s skipped", bad);
     }
-    free (bad);
     if (entry_spool_error (self->spool)) {
         command_say (
             "the temporary copy of the input failed: %s; set TMPDIR to a folder with room for it",
             temp_file_strerror (entry_spool_error (self->spool)));
         return COMMAND_REFUSED;
     }
-    char *good =
+    AUTO_FREE char *good =
         print_format (self->bad_lines ? "%s, apart from its bad lines," : "%s", self->name);
-    bool lacks = result == COMMAND_DONE && !key_selection_check (&self->selection, good);
-    free (good);
-    if (lacks) {
-        if (self->how->prefix && self->how->layout.key && !self->how->layout.prefix)
-            command_say (
-                "--prefix only selects keys; to add a prefix to each key, use --key-prefix");
-        return COMMAND_ABSENT;
-    }
-    return result;
+    if (result != COMMAND_DONE || key_selection_check (&self->selection, good))
+        return result;
+    if (self->how->prefix && self->how->layout.key && !self->how->layout.prefix)
+        command_say ("--prefix only selects keys; to add a prefix to each key, use --key-prefix");
+    return COMMAND_ABSENT;
 }
 
 command_exit_t text_import (const options_t *options, const text_import_options_t *how,
