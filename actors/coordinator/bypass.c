@@ -1,7 +1,7 @@
 /*  bypass.c - see bypass.h. */
 #include "bypass.h"
 
-#include "attempts.h"
+#include "rpc.h"
 #include "fanout.h"
 
 #define BYPASS_US 200000u  /* A bypass has this time in addition to the owner's own time-out. */
@@ -29,14 +29,14 @@ static void s_send (coordinator_t *self, const operation_t *operation, const att
 {
     message_t *inner;
     if (operation->op == OP_GET)
-        inner = attempts_read (self, operation, owner);
+        inner = rpc_read (self, operation, owner);
     else {
         inner = fanout_message (self, operation, owner->slot, relay, false);
         inner->replicate.bypass = true;
     }
     message_t *message = message_wrap (inner, operation->id, owner->slot, owner->node);
     message_destroy (&inner);
-    attempts_send (self, relay, &message);
+    rpc_send (self, relay, &message);
 }
 
 /*  Starts the bypass to an owner. This node's own replica only gets the time of one. */

@@ -6,7 +6,7 @@
 #include "actors/coordinator/load/memory_budget.h"
 #include "actors/coordinator/load/paths.h"
 #include "actors/coordinator/load/pings.h"
-#include "attempts.h"
+#include "rpc.h"
 #include "messages/memory.h"
 #include "warmup.h"
 
@@ -151,7 +151,7 @@ static void s_send (coordinator_t *self, const operation_t *operation, informant
                              .whole = informant->is_owner || own < 0,
                              .bulk = operation->op == OP_GET && operation->get.whole,
                              .key = bytes_copy (operation->key.data, operation->key.size)};
-    attempts_send (self, informant->node, &message);
+    rpc_send (self, informant->node, &message);
 }
 
 /*  Reads an owner or a holder, unless that is done or under way. */

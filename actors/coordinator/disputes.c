@@ -6,7 +6,7 @@
 #include "actors/coordinator/load/memory_budget.h"
 #include "actors/coordinator/load/paths.h"
 #include "actors/coordinator/load/pings.h"
-#include "attempts.h"
+#include "rpc.h"
 #include "core/key/view.h"
 #include "fence.h"
 #include "messages/memory.h"
@@ -66,8 +66,7 @@ static disputes_t *s_new (const coordinator_t *self, const operation_t *operatio
         const attempt_state_t *owner = &operation->quorum.items[i];
         if (operation->pages[i].result == RESULT_FOUND)
             disputes->paged |= 1u << i;
-        else if (!owner->late && attempts_counts_on (self, owner) &&
-                 paths_serves (self, owner->node))
+        else if (!owner->late && rpc_counts_on (self, owner) && paths_serves (self, owner->node))
             disputes->spares |= 1u << i;
     }
     return disputes;
@@ -131,7 +130,7 @@ static void s_read (coordinator_t *self, operation_t *operation, size_t item, si
                              .key = bytes_copy (key.data, key.size)};
     fence_fill (self, operation, &message->read.versions);
     hearing->sent_us[place] = self->now_us;
-    attempts_send (self, owner->node, &message);
+    rpc_send (self, owner->node, &message);
 }
 
 /*  Begins the hearings for which the window has room. */

@@ -1,6 +1,6 @@
 /*  fanout.c - see fanout.h. */
 #include "fanout.h"
-#include "attempts.h"
+#include "rpc.h"
 
 #include "messages/memory.h"
 #include "cross_region.h"
@@ -14,7 +14,7 @@
 message_t *fanout_message (const coordinator_t *self, const operation_t *operation, uint8_t slot,
                            uint64_t node, bool hint)
 {
-    message_t *message = attempts_replicate (self, operation, node, slot, operation->write.state);
+    message_t *message = rpc_replicate (self, operation, node, slot, operation->write.state);
     replicate_t *replicate = &message->replicate;
     replicate->hint = hint;
     if (!hint)
@@ -51,12 +51,12 @@ static void s_relay (coordinator_t *self, operation_t *operation, const attempt_
             slots >> slot & 1 ? s_relayed (self, &operation->quorum, attempt, slot) : NULL;
         if (other == NULL)
             continue;
-        stamp_t stamp = attempts_stamp (self, operation, other->node, NULL);
+        stamp_t stamp = rpc_stamp (self, operation, other->node, NULL);
         relays->items = memory_grow (relays->items, relays->count, sizeof *relays->items);
         relays->items[relays->count++] =
             (relay_t){.slot = slot, .node = other->node, .stamp = stamp};
         other->partial = attempt->partial;
-        attempts_ask_through (self, operation, other, message, attempt->node);
+        rpc_ask_through (self, operation, other, message, attempt->node);
     }
 }
 
@@ -65,10 +65,10 @@ static void s_send (coordinator_t *self, operation_t *operation, attempt_state_t
     message_t *message =
         fanout_message (self, operation, attempt->slot, attempt->node, attempt->hint);
     if (operation->write.patch.size > 0)
-        attempts_use_patch (self, attempt, operation->write.patch, &message->replicate);
+        rpc_use_patch (self, attempt, operation->write.patch, &message->replicate);
     if (!attempt->asked && !attempt->hint && operation->quorum.remote != 0)
         s_relay (self, operation, attempt, message);
-    attempts_ask (self, operation, attempt, &message);
+    rpc_ask (self, operation, attempt, &message);
 }
 
 /*  An attempt to keep the hint for a slot at this node. NULL: it is too early for that, or was
@@ -77,7 +77,7 @@ static attempt_state_t *s_here (coordinator_t *self, operation_t *operation, uin
 {
     uint64_t own = ring_self (self->ring);
     const attempt_state_t *owner = quorum_slot (&operation->quorum, slot);
-    if (attempts_counts_on (self, owner) || quorum_find (&operation->quorum, slot, own) != NULL)
+    if (rpc_counts_on (self, owner) || quorum_find (&operation->quorum, slot, own) != NULL)
         return NULL;
     return quorum_add_hint (&operation->quorum, self->ring, slot, own);
 }
@@ -191,7 +191,7 @@ void fanout_twin (coordinator_t *self, operation_t *operation, bytes_t state)
             continue;
         message_t *message =
             fanout_message (self, operation, attempt->slot, attempt->node, attempt->hint);
-        attempts_send (self, attempt->node, &message);
+        rpc_send (self, attempt->node, &message);
         attempt->carried_us = self->now_us;
         attempt->flushing = true;
     }
@@ -215,7 +215,7 @@ static bool s_drop_patch (coordinator_t *self, operation_t *operation, attempt_s
 bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *message)
 {
     const replicate_reply_t *reply = &message->replicate_reply;
-    attempt_state_t *attempt = attempts_find (self, operation, message, reply->slot);
+    attempt_state_t *attempt = rpc_find (self, operation, message, reply->slot);
     if (attempt == NULL)
         return false;
     bool stored = reply->result == RESULT_STORED;
@@ -234,7 +234,7 @@ bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *
     attempt->status = (status_t) reply->status;
     if (stored) {
         attempt->result = attempt->hint ? RESULT_HINTED : RESULT_STORED;
-        attempts_learn (self, attempt, PEER_HEALTH_FLUSH, message);
+        rpc_learn (self, attempt, PEER_HEALTH_FLUSH, message);
     } else if (attempt->status != STATUS_UNAVAILABLE ||
                fence_is_elsewhere (self, operation, attempt))
         attempt->result = RESULT_REFUSED;
@@ -263,7 +263,7 @@ void fanout_end (coordinator_t *self, operation_t *operation)
         kept |=
             ring_outbox_slots (self->ring, operation->partition, slot) & operation->quorum.remote;
         message_t *message = fanout_message (self, operation, slot, own, owner->node != own);
-        attempts_send (self, own, &message);
+        rpc_send (self, own, &message);
     }
 }
 

@@ -1,7 +1,7 @@
 /*  leases.c - see leases.h. */
 #include "leases.h"
 
-#include "actors/coordinator/attempts.h"
+#include "actors/coordinator/rpc.h"
 #include "core/hash.h"
 #include "actors/coordinator/load/paths.h"
 #include "actors/coordinator/load/pings.h"
@@ -35,7 +35,7 @@ static void s_send (coordinator_t *self, uint64_t node, turn_t turn)
 {
     message_t *message = message_new (MESSAGE_turn);
     message->turn = turn;
-    attempts_send (self, node, &message);
+    rpc_send (self, node, &message);
 }
 
 /* ---- at the keeper ---- */

@@ -3,7 +3,7 @@
 
 #include <assert.h>
 
-#include "actors/coordinator/attempts.h"
+#include "actors/coordinator/rpc.h"
 #include "condition.h"
 #include "actors/coordinator/fanout.h"
 #include "actors/coordinator/fence.h"
@@ -267,7 +267,7 @@ void short_path_commit (coordinator_t *self, operation_t *operation, unsigned st
     attempt_state_t *home = s_home (self, operation);
     message_t *message = fanout_message (self, operation, home->slot, home->node, false);
     message->replicate.step = SHORT_COMMIT;
-    attempts_send (self, home->node, &message);
+    rpc_send (self, home->node, &message);
     home->asked = true;
     home->asked_us = self->now_us;
     home->due_us = operation->deadline_us;

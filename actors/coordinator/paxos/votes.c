@@ -3,7 +3,7 @@
 
 #include <assert.h>
 
-#include "actors/coordinator/attempts.h"
+#include "actors/coordinator/rpc.h"
 #include "actors/coordinator/catch_up.h"
 #include "core/vote_rule.h"
 #include "actors/coordinator/digests.h"
@@ -257,11 +257,10 @@ void votes_ask (coordinator_t *self, operation_t *operation, attempt_state_t *ow
     const proposer_state_t *paxos = operation->paxos;
     assert (phases_is_voting (operation));
     assert (!owner->hint && owner->result == RESULT_PENDING && !(paxos->spared >> owner->slot & 1));
-    message_t *message =
-        attempts_replicate (self, operation, owner->node, owner->slot, paxos->sent);
+    message_t *message = rpc_replicate (self, operation, owner->node, owner->slot, paxos->sent);
     message->replicate.vote = paxos->phase != PROPOSER_WRITE_BACK;
-    attempts_set_deadline (self, operation, owner->node, &message->replicate.until_ms,
-                           &message->replicate.until_nonce);
+    rpc_set_deadline (self, operation, owner->node, &message->replicate.until_ms,
+                      &message->replicate.until_nonce);
     fence_fill (self, operation, &message->replicate.versions);
     if (paxos->phase == PROPOSER_SHORT_PREPARE) {
         message->replicate.step = SHORT_PROMISE;
@@ -272,8 +271,8 @@ void votes_ask (coordinator_t *self, operation_t *operation, attempt_state_t *ow
     else if (phases_is_reading (operation))
         message->replicate.digest = digests_ask (operation, owner);
     else if (paxos->patch.size > 0)
-        attempts_use_patch (self, owner, paxos->patch, &message->replicate);
-    attempts_ask (self, operation, owner, &message);
+        rpc_use_patch (self, owner, paxos->patch, &message->replicate);
+    rpc_ask (self, operation, owner, &message);
     if (paxos->sent.size > 0 && self->settings.durability != DURABILITY_BATCH)
         owner->due_us += FLUSH_US;
     if (owner->partial)
@@ -308,7 +307,7 @@ votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation)
 void votes_take (coordinator_t *self, operation_t *operation, message_t *message)
 {
     replicate_reply_t *reply = &message->replicate_reply;
-    attempt_state_t *owner = attempts_find (self, operation, message, reply->slot);
+    attempt_state_t *owner = rpc_find (self, operation, message, reply->slot);
     if (owner == NULL || (reply->digest != 0 && !owner->partial))
         return;
     bool stored = reply->result == RESULT_STORED;
@@ -341,7 +340,7 @@ void votes_take (coordinator_t *self, operation_t *operation, message_t *message
     if (reply->state.size >= SLOW_BYTES && self->late_voter == ring_self (self->ring))
         self->late_voter = 0;
     if (operation->paxos->phase == PROPOSER_SHORT_DECIDE)
-        attempts_learn (self, owner, PEER_HEALTH_FLUSH, message);
+        rpc_learn (self, owner, PEER_HEALTH_FLUSH, message);
     bool has_state = reply->state.size > 0 || operation->paxos->phase == PROPOSER_WRITE_BACK;
     owner->result = has_state ? RESULT_FOUND : RESULT_ABSENT;
     bytes_t state = message_keep (message, &reply->state);
@@ -366,7 +365,7 @@ void votes_tell (coordinator_t *self, const operation_t *operation, bytes_t stat
         const attempt_state_t *owner = &operation->quorum.items[i];
         if (owner->result == RESULT_DOWN)
             continue;
-        message_t *message = attempts_replicate (self, operation, owner->node, owner->slot, state);
-        attempts_send (self, owner->node, &message);
+        message_t *message = rpc_replicate (self, operation, owner->node, owner->slot, state);
+        rpc_send (self, owner->node, &message);
     }
 }

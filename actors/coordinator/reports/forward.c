@@ -1,7 +1,7 @@
 /*  forward.c - see forward.h. */
 #include "forward.h"
 
-#include "actors/coordinator/attempts.h"
+#include "actors/coordinator/rpc.h"
 #include "actors/coordinator/permission.h"
 #include "actors/coordinator/reply.h"
 #include "stale_tokens.h"
@@ -36,7 +36,7 @@ step_t forward_begin (coordinator_t *self, operation_t *operation, bytes_t name)
         message->forwarded.request = operation->id;
         message->forwarded.stats = operation->op == OP_STATS;
         message->forwarded.slow = operation->op == OP_SLOW;
-        attempts_send (self, node, &message);
+        rpc_send (self, node, &message);
     }
     return (step_t){.done = operation->answered};
 }

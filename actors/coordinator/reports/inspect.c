@@ -1,6 +1,6 @@
 /*  inspect.c - see inspect.h. */
 #include "inspect.h"
-#include "actors/coordinator/attempts.h"
+#include "actors/coordinator/rpc.h"
 
 #include <stdlib.h>
 
@@ -150,7 +150,7 @@ static void s_ask_holders (coordinator_t *self, operation_t *operation)
             message->read.slot = slot;
             message->read.hint = true;
             message->read.key = bytes_copy (operation->key.data, operation->key.size);
-            attempts_send (self, node, &message);
+            rpc_send (self, node, &message);
         }
 }
 
@@ -198,7 +198,7 @@ static void s_suspect_holders (coordinator_t *self, const operation_t *operation
     for (size_t i = 0; i < operation->get.holders_count; i++) {
         const holder_t *holder = &operation->get.holders[i];
         if (holder->pending && holder->node != last) {
-            attempts_suspect (self, holder->node);
+            rpc_suspect (self, holder->node);
             last = holder->node;
         }
     }
@@ -225,7 +225,7 @@ step_t inspect_reply (coordinator_t *self, operation_t *operation, message_t *me
 
 step_t inspect_tick (coordinator_t *self, operation_t *operation)
 {
-    attempts_note_overdue (self, operation);
+    rpc_note_overdue (self, operation);
     for (size_t i = 0; i < operation->get.holders_count; i++)
         operation->get.holders[i].pending &=
             ring_reachable (self->ring, operation->get.holders[i].node);

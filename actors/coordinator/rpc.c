@@ -1,5 +1,5 @@
-/*  attempts.c - see attempts.h. */
-#include "attempts.h"
+/*  rpc.c - see rpc.h. */
+#include "rpc.h"
 
 #include "reply.h"
 #include "core/hash.h"
@@ -43,14 +43,14 @@ static void s_watch_backlog (coordinator_t *self, const quorum_t *quorum)
             pings_send (self, quorum->items[i].node, BACKLOG_US);
 }
 
-const char *attempts_advice (const operation_t *operation)
+const char *rpc_advice (const operation_t *operation)
 {
     if (operation->need <= 1 || operation->op == OP_KEYS || operation->handler->needs_majority)
         return "";
     return operation->op == OP_GET ? ", or with a smaller r" : ", or with a smaller w";
 }
 
-step_t attempts_open (coordinator_t *self, operation_t *operation)
+step_t rpc_open (coordinator_t *self, operation_t *operation)
 {
     quorum_t *quorum = &operation->quorum;
     quorum_init (quorum, self->ring, operation->partition, operation->id);
@@ -77,7 +77,7 @@ step_t attempts_open (coordinator_t *self, operation_t *operation)
             "too few machines that hold this key, or could stand in, are reachable (%zu; "
             "the request needs %u), and the nodes of a machine count once; try again "
             "when more machines are up%s",
-            able, operation->need, attempts_advice (operation));
+            able, operation->need, rpc_advice (operation));
     bool refused = quorum_count (quorum, QUORUM_RESULT (RESULT_REFUSED), true) > 0;
     return reply_failure (
         self, operation, STATUS_UNAVAILABLE,
@@ -85,12 +85,12 @@ step_t attempts_open (coordinator_t *self, operation_t *operation)
         "try again when more nodes are %s%s",
         operation->op == OP_KEYS ? "partition" : "key",
         operation->strict ? "" : ", or could stand in,", refused ? " and not being rebuilt" : "",
-        able, operation->need, refused ? "ready" : "up", attempts_advice (operation));
+        able, operation->need, refused ? "ready" : "up", rpc_advice (operation));
 }
 
 /* ---- to the replicas ---- */
 
-void attempts_send (coordinator_t *self, uint64_t node, message_t **message_p)
+void rpc_send (coordinator_t *self, uint64_t node, message_t **message_p)
 {
     uint64_t to = node == ring_self (self->ring) ? 0 : node;
     effects_send (EFFECTS (self), (address_t){.node = to, .role = ROLE_REPLICA}, message_p);
@@ -129,7 +129,7 @@ static uint64_t s_bytes_back (const operation_t *operation, const message_t *mes
     return message->type == MESSAGE_read ? operation->large_bytes : 0;
 }
 
-void attempts_expect (coordinator_t *self, operation_t *operation, uint64_t bytes)
+void rpc_expect (coordinator_t *self, operation_t *operation, uint64_t bytes)
 {
     if (bytes < CROSS_REGION_LARGE_BYTES || operation->large_bytes > 0)
         return;
@@ -173,8 +173,8 @@ static void s_begin_try (coordinator_t *self, operation_t *operation, attempt_st
     operation_wake (operation, attempt->due_us);
 }
 
-void attempts_ask_through (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
-                           const message_t *message, uint64_t relay)
+void rpc_ask_through (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
+                      const message_t *message, uint64_t relay)
 {
     s_begin_try (self, operation, attempt, message);
     attempt->sent_type = (uint8_t) message->type;
@@ -215,7 +215,7 @@ static bool s_is_released (const coordinator_t *self, const operation_t *operati
            pings_show_gone (self, attempt->node, operation->id, attempt->carried_us);
 }
 
-void attempts_release (const coordinator_t *self, operation_t *operation)
+void rpc_release (const coordinator_t *self, operation_t *operation)
 {
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *attempt = &operation->quorum.items[i];
@@ -226,8 +226,8 @@ void attempts_release (const coordinator_t *self, operation_t *operation)
     }
 }
 
-void attempts_ask (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
-                   message_t **message_p)
+void rpc_ask (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
+              message_t **message_p)
 {
     bool same = (attempt->sent_type == (*message_p)->type || attempt->flushing) &&
                 attempt->edition == operation->edition;
@@ -236,11 +236,11 @@ void attempts_ask (coordinator_t *self, operation_t *operation, attempt_state_t 
         message_destroy (message_p);
         return;
     }
-    attempts_ask_through (self, operation, attempt, *message_p, 0);
-    attempts_send (self, attempt->node, message_p);
+    rpc_ask_through (self, operation, attempt, *message_p, 0);
+    rpc_send (self, attempt->node, message_p);
 }
 
-void attempts_wait (const coordinator_t *self, operation_t *operation, attempt_state_t *attempt)
+void rpc_wait (const coordinator_t *self, operation_t *operation, attempt_state_t *attempt)
 {
     attempt->result = RESULT_PENDING;
     attempt->late = false;
@@ -250,8 +250,8 @@ void attempts_wait (const coordinator_t *self, operation_t *operation, attempt_s
     operation_wake (operation, attempt->due_us);
 }
 
-stamp_t attempts_stamp (const coordinator_t *self, const operation_t *operation, uint64_t node,
-                        uint32_t *patience_ms)
+stamp_t rpc_stamp (const coordinator_t *self, const operation_t *operation, uint64_t node,
+                   uint32_t *patience_ms)
 {
     uint32_t age_ms;
     stamp_t stamp = ring_stamp (self->ring, node, self->now_us, &age_ms);
@@ -274,21 +274,21 @@ stamp_t attempts_stamp (const coordinator_t *self, const operation_t *operation,
     return stamp;
 }
 
-void attempts_set_deadline (const coordinator_t *self, const operation_t *operation, uint64_t node,
-                            uint64_t *until_ms, uint64_t *until_nonce)
+void rpc_set_deadline (const coordinator_t *self, const operation_t *operation, uint64_t node,
+                       uint64_t *until_ms, uint64_t *until_nonce)
 {
     const peer_entry_t *peer = peer_health_find (&self->peer_health, node);
     if (peer == NULL || (peer->misses == 0 && peer->pings.open_us == 0 &&
                          peer->rtt[PEER_HEALTH_QUICK].mean_us < PEER_HEALTH_MARGIN_US))
         return;
     uint32_t patience_ms;
-    stamp_t stamp = attempts_stamp (self, operation, node, &patience_ms);
+    stamp_t stamp = rpc_stamp (self, operation, node, &patience_ms);
     *until_nonce = stamp.nonce;
     *until_ms = stamp.nonce != 0 ? stamp.clock_ms + patience_ms : 0;
 }
 
-message_t *attempts_read (const coordinator_t *self, const operation_t *operation,
-                          const attempt_state_t *attempt)
+message_t *rpc_read (const coordinator_t *self, const operation_t *operation,
+                     const attempt_state_t *attempt)
 {
     message_t *message = message_new (MESSAGE_read);
     message->read.request = operation->id;
@@ -297,28 +297,28 @@ message_t *attempts_read (const coordinator_t *self, const operation_t *operatio
     message->read.key = bytes_copy (operation->key.data, operation->key.size);
     message->read.whole = operation->op == OP_GET; /* `inspect` tells slots apart */
     message->read.bulk = operation->get.whole;
-    attempts_set_deadline (self, operation, attempt->node, &message->read.until_ms,
-                           &message->read.until_nonce);
+    rpc_set_deadline (self, operation, attempt->node, &message->read.until_ms,
+                      &message->read.until_nonce);
     if (!attempt->hint)
         fence_fill (self, operation, &message->read.versions);
     return message;
 }
 
-message_t *attempts_replicate (const coordinator_t *self, const operation_t *operation,
-                               uint64_t node, uint8_t slot, bytes_t state)
+message_t *rpc_replicate (const coordinator_t *self, const operation_t *operation, uint64_t node,
+                          uint8_t slot, bytes_t state)
 {
     message_t *message = message_new (MESSAGE_replicate);
     replicate_t *replicate = &message->replicate;
     replicate->request = operation->id;
     replicate->slot = slot;
-    replicate->stamp = attempts_stamp (self, operation, node, NULL);
+    replicate->stamp = rpc_stamp (self, operation, node, NULL);
     replicate->key = bytes_copy (operation->key.data, operation->key.size);
     replicate->state = bytes_share (state);
     return message;
 }
 
-void attempts_use_patch (const coordinator_t *self, attempt_state_t *attempt, bytes_t patch,
-                         replicate_t *replicate)
+void rpc_use_patch (const coordinator_t *self, attempt_state_t *attempt, bytes_t patch,
+                    replicate_t *replicate)
 {
     if (attempt->hint || attempt->mints > 0 || attempt->node == ring_self (self->ring))
         return;
@@ -330,7 +330,7 @@ void attempts_use_patch (const coordinator_t *self, attempt_state_t *attempt, by
     replicate->state = bytes_share (patch);
 }
 
-bool attempts_counts_on (const coordinator_t *self, const attempt_state_t *attempt)
+bool rpc_counts_on (const coordinator_t *self, const attempt_state_t *attempt)
 {
     return attempt->result == RESULT_PENDING && attempt->tries < TRIES_MAX &&
            !peer_health_suspects (&self->peer_health, attempt->node);
@@ -338,15 +338,15 @@ bool attempts_counts_on (const coordinator_t *self, const attempt_state_t *attem
 
 /* ---- from the replicas ---- */
 
-attempt_state_t *attempts_find (const coordinator_t *self, operation_t *operation,
-                                const message_t *message, uint8_t slot)
+attempt_state_t *rpc_find (const coordinator_t *self, operation_t *operation,
+                           const message_t *message, uint8_t slot)
 {
     uint64_t node = message->from.node == 0 ? ring_self (self->ring) : message->from.node;
     return operation_attempt (operation, node, slot, self->now_us);
 }
 
-void attempts_learn (coordinator_t *self, const attempt_state_t *attempt, peer_health_kind_t kind,
-                     const message_t *reply)
+void rpc_learn (coordinator_t *self, const attempt_state_t *attempt, peer_health_kind_t kind,
+                const message_t *reply)
 {
     peer_entry_t *peer = peer_health_find (&self->peer_health, attempt->node);
     if (peer != NULL && kind == PEER_HEALTH_FLUSH)
@@ -355,7 +355,7 @@ void attempts_learn (coordinator_t *self, const attempt_state_t *attempt, peer_h
         peer_health_answer (&self->peer_health, attempt->node, kind, attempt->took_us);
 }
 
-void attempts_hear (coordinator_t *self, uint64_t node, uint64_t request)
+void rpc_hear (coordinator_t *self, uint64_t node, uint64_t request)
 {
     peer_entry_t *peer = peer_health_heard (&self->peer_health, node);
     if (peer == NULL)
@@ -394,7 +394,7 @@ static uint64_t s_queued_us (coordinator_t *self, const operation_t *operation,
     return until_us < operation->deadline_us ? until_us : operation->deadline_us;
 }
 
-void attempts_suspect (coordinator_t *self, uint64_t node)
+void rpc_suspect (coordinator_t *self, uint64_t node)
 {
     if (node == ring_self (self->ring))
         return;
@@ -403,7 +403,7 @@ void attempts_suspect (coordinator_t *self, uint64_t node)
     effects_send_here (EFFECTS (self), ROLE_GOSSIP, &message);
 }
 
-bool attempts_time_out (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt)
+bool rpc_time_out (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt)
 {
     if (!attempt->asked || attempt->result != RESULT_PENDING || self->now_us < attempt->due_us)
         return false;
@@ -438,12 +438,12 @@ bool attempts_time_out (coordinator_t *self, const operation_t *operation, attem
         attempt->withheld = false;
         attempt->tries--;
     } else if (peer_health_miss (&self->peer_health, attempt->node, attempt->sent_us, self->now_us))
-        attempts_suspect (self, attempt->node);
+        rpc_suspect (self, attempt->node);
     return true;
 }
 
-void attempts_note_overdue (coordinator_t *self, operation_t *operation)
+void rpc_note_overdue (coordinator_t *self, operation_t *operation)
 {
     for (size_t i = 0; i < operation->quorum.count; i++)
-        attempts_time_out (self, operation, &operation->quorum.items[i]);
+        rpc_time_out (self, operation, &operation->quorum.items[i]);
 }
