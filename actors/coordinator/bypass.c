@@ -42,23 +42,20 @@ static void s_send (coordinator_t *self, const operation_t *operation, const att
 /*  Starts the bypass to an owner. This node's own replica only gets the time of one. */
 static void s_begin (coordinator_t *self, const operation_t *operation, attempt_state_t *owner)
 {
-    owner->bypassed = true;
+    attempts_on_bypass (owner);
     if (owner->node != ring_self (self->ring)) {
         uint64_t relay = s_relay (self, &operation->quorum);
         if (relay == 0)
             return;
         s_send (self, operation, owner, relay);
-        if (!owner->asked)
-            owner->asked_us = self->now_us;
-        owner->asked = true;
-        owner->edition = operation->edition;
+        attempts_on_bypass_sent (owner, operation->edition, self->now_us);
     }
     const peer_entry_t *peer = peer_health_find (&self->peer_health, owner->node);
     if (peer != NULL && self->now_us < peer->silent_us)
         return;
     peer_health_kind_t kind = operation->op == OP_GET ? PEER_HEALTH_QUICK : PEER_HEALTH_FLUSH;
-    owner->bypass_us =
-        self->now_us + BYPASS_US + peer_health_timeout (&self->peer_health, owner->node, kind, 0);
+    uint64_t timeout_us = peer_health_timeout (&self->peer_health, owner->node, kind, 0);
+    attempts_on_bypass_wait (owner, self->now_us + BYPASS_US + timeout_us);
 }
 
 /*  Ends the wait for a bypass that is overdue, or would end after `last_us`. */
@@ -66,7 +63,7 @@ static void s_note_overdue (coordinator_t *self, attempt_state_t *owner, uint64_
 {
     if (owner->bypass_us == 0 || (self->now_us < owner->bypass_us && self->now_us < last_us))
         return;
-    owner->bypass_us = 0;
+    attempts_on_bypass_wait (owner, 0);
     peer_entry_t *peer = peer_health_entry (&self->peer_health, owner->node);
     if (peer != NULL)
         peer->silent_us = self->now_us + SILENT_US;
@@ -81,7 +78,7 @@ static uint32_t s_expected (const quorum_t *quorum, uint32_t *untried)
     for (size_t i = 0; i < quorum->count; i++) {
         const attempt_state_t *owner = &quorum->items[i];
         bool timely =
-            owner->result == RESULT_PENDING && !owner->late && owner->due_us != UINT64_MAX;
+            owner->result == RESULT_PENDING && !owner->late && !attempts_awaits_try (owner);
         if (owner->hint || owner->result == RESULT_REFUSED)
             continue;
         if ((QUORUM_RESULT (owner->result) & QUORUM_GOOD) || timely || owner->bypass_us != 0)
@@ -136,7 +133,7 @@ message_t *bypass_take (coordinator_t *self, operation_t *operation, const bypas
         operation != NULL ? quorum_find (&operation->quorum, bypass->slot, bypass->owner) : NULL;
     if (owner == NULL || !owner->bypassed)
         return NULL;
-    owner->bypass_us = 0;
+    attempts_on_bypass_wait (owner, 0);
     operation_wake (operation, self->now_us); /* A reply that does not count also ends the wait. */
     message_t *reply = message_unwrap (bypass, operation->op == OP_GET ? MESSAGE_read_reply
                                                                        : MESSAGE_replicate_reply);

@@ -48,7 +48,7 @@ void cross_region_note (coordinator_t *self, const operation_t *operation, attem
         attempt->sent_type == MESSAGE_replicate && ring_is_distant (self->ring, attempt->node);
     if (large)
         peer->link.large = operation->id;
-    attempt->queued = peer->link.large != 0;
+    attempts_on_queued (attempt, peer->link.large != 0);
     if (crosses && attempt->relay != attempt->node)
         s_add (&peer->link, operation->id, bytes, attempt->sent_us);
 }
@@ -80,7 +80,8 @@ static bool s_is_spare (const coordinator_t *self, const operation_t *operation,
 
 static bool s_was_sent (const attempt_state_t *attempt)
 {
-    return attempt->asked && attempt->sent_type == MESSAGE_replicate && !attempt->ring_differs;
+    return attempts_was_asked (attempt) && attempt->sent_type == MESSAGE_replicate &&
+           !attempt->ring_differs;
 }
 
 static bool s_needs_room (const coordinator_t *self)
@@ -110,11 +111,11 @@ bool cross_region_give_up (coordinator_t *self, operation_t *operation)
         bool remote = quorum_is_remote (&operation->quorum, attempt->slot);
         bool vain =
             s_was_sent (attempt)
-                ? attempt->due_us == UINT64_MAX || attempt->status != STATUS_OK
+                ? attempt->phase == ATTEMPT_AWAITS_RETRY || attempt->status != STATUS_OK
                 : !s_is_clear (self, attempt->node) ||
                       (remote && (ring_refuses (self->ring, attempt->node) & REFUSES_WRITES));
         if (vain || (remote && operation->answered && s_needs_room (self))) {
-            attempt->result = RESULT_DOWN;
+            attempts_on_down (attempt);
             any = true;
         }
     }
@@ -132,7 +133,7 @@ void cross_region_note_restart (coordinator_t *self, uint64_t node)
             if ((attempt->node != node && attempt->relay != node) ||
                 !s_is_spare (self, operation, attempt))
                 continue;
-            attempt->result = RESULT_DOWN;
+            attempts_on_down (attempt);
             operation_wake (operation, self->now_us);
             if (operation->due_us < self->next_due_us)
                 self->next_due_us = operation->due_us;
@@ -144,7 +145,7 @@ bool cross_region_defers (const coordinator_t *self, const operation_t *operatio
                           const attempt_state_t *attempt)
 {
     const quorum_t *quorum = &operation->quorum;
-    if (attempt->asked || operation->answered || quorum->parts_count > 0 ||
+    if (attempts_was_asked (attempt) || operation->answered || quorum->parts_count > 0 ||
         s_is_clear (self, attempt->node) || !ring_is_distant (self->ring, attempt->node))
         return false;
     size_t others = 0;

@@ -17,9 +17,6 @@
 /*  Call it before each read of an attempt. Returns true if a digest suffices. */
 bool digests_ask (const operation_t *operation, attempt_state_t *attempt);
 
-/*  Keeps an attempt's digest. The attempt stays pending, and does not time out. */
-void digests_hold (attempt_state_t *attempt, uint64_t digest);
-
 /*  Gives up on the sources that have yet to answer. The next owner asked becomes one. */
 void digests_hedge (operation_t *operation);
 

@@ -28,7 +28,7 @@ static attempt_state_t *s_relayed (const coordinator_t *self, quorum_t *quorum,
                                    const attempt_state_t *first, uint8_t slot)
 {
     attempt_state_t *owner = quorum_slot (quorum, slot);
-    if (owner == NULL || owner->node == first->node || owner->asked)
+    if (owner == NULL || owner->node == first->node || attempts_was_asked (owner))
         return NULL;
     if (owner->result == RESULT_PENDING)
         return owner;
@@ -55,7 +55,7 @@ static void s_relay (coordinator_t *self, operation_t *operation, const attempt_
         relays->items = memory_grow (relays->items, relays->count, sizeof *relays->items);
         relays->items[relays->count++] =
             (relay_t){.slot = slot, .node = other->node, .stamp = stamp};
-        other->partial = attempt->partial;
+        attempts_on_partial (other, attempt->partial);
         rpc_ask_through (self, operation, other, message, attempt->node);
     }
 }
@@ -66,7 +66,7 @@ static void s_send (coordinator_t *self, operation_t *operation, attempt_state_t
         fanout_message (self, operation, attempt->slot, attempt->node, attempt->hint);
     if (operation->write.patch.size > 0)
         rpc_use_patch (self, attempt, operation->write.patch, &message->replicate);
-    if (!attempt->asked && !attempt->hint && operation->quorum.remote != 0)
+    if (!attempts_was_asked (attempt) && !attempt->hint && operation->quorum.remote != 0)
         s_relay (self, operation, attempt, message);
     rpc_ask (self, operation, attempt, &message);
 }
@@ -124,8 +124,7 @@ void fanout_state (coordinator_t *self, operation_t *operation)
     unsigned troubled = 0; /* a bit for each slot that may need a fallback */
     for (size_t i = 0; i < quorum->count; i++) {
         attempt_state_t *attempt = &quorum->items[i];
-        if (attempt->result == RESULT_PENDING && attempt->due_us == UINT64_MAX &&
-            s_is_needed (self, operation, attempt) &&
+        if (attempts_awaits_try (attempt) && s_is_needed (self, operation, attempt) &&
             !cross_region_defers (self, operation, attempt))
             s_send (self, operation, attempt);
         if (attempt->result != RESULT_STORED &&
@@ -187,13 +186,13 @@ void fanout_twin (coordinator_t *self, operation_t *operation, bytes_t state)
     memory_budget_keep (self, operation, &operation->write.state, &merged);
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *attempt = &operation->quorum.items[i];
-        if (!attempt->asked || attempt->result == RESULT_DOWN || attempt->result == RESULT_REFUSED)
+        if (!attempts_was_asked (attempt) || attempt->result == RESULT_DOWN ||
+            attempt->result == RESULT_REFUSED)
             continue;
         message_t *message =
             fanout_message (self, operation, attempt->slot, attempt->node, attempt->hint);
         rpc_send (self, attempt->node, &message);
-        attempt->carried_us = self->now_us;
-        attempt->flushing = true;
+        attempts_on_newer_state (attempt, self->now_us);
     }
 }
 
@@ -207,7 +206,7 @@ static bool s_drop_patch (coordinator_t *self, operation_t *operation, attempt_s
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *other = &operation->quorum.items[i];
         if (other == attempt || (other->relay == attempt->node && other->result == RESULT_PENDING))
-            fence_renew (other);
+            attempts_on_reset (other);
     }
     return true;
 }
@@ -224,20 +223,20 @@ bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *
     /* A replica that was asked to mint may acknowledge a twin, or a state without the witnesses. */
     bool minter = attempt->minting || operation->write.repeats.added_witnesses;
     if (stored && minter && reply->hash != hash_bytes (operation->write.state)) {
-        attempt->carried_us = self->now_us; /* The right state may still be queued. */
+        attempts_on_carried (attempt, self->now_us); /* The right state may still be queued. */
         return false;
     }
     if (stored && !fence_counts (operation, attempt, reply->version))
         return false;
     if (!stored && fence_take_refusal (self, operation, attempt, reply->status, &reply->rows))
         return true;
-    attempt->status = (status_t) reply->status;
+    attempts_on_status (attempt, (status_t) reply->status);
     if (stored) {
-        attempt->result = attempt->hint ? RESULT_HINTED : RESULT_STORED;
+        attempts_on_stored (attempt);
         rpc_learn (self, attempt, PEER_HEALTH_FLUSH, message);
     } else if (attempt->status != STATUS_UNAVAILABLE ||
                fence_is_elsewhere (self, operation, attempt))
-        attempt->result = RESULT_REFUSED;
+        attempts_on_result (attempt, RESULT_REFUSED);
     /* The stamp was too old, which counts as a lost message: the state is sent again with a newer
      * one. */
     return true;

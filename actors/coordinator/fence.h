@@ -35,9 +35,6 @@ void fence_fill (const coordinator_t *self, const operation_t *operation,
 void fence_admit (const coordinator_t *self, const operation_t *operation,
                   attempt_state_t *attempt);
 
-/*  Resets the attempt, as if its node had never been asked. */
-void fence_renew (attempt_state_t *attempt);
-
 /*  Takes a refusal, and returns true, if its cause is that this node's ring is older. Nothing was
  *  carried out, so the attempt is repeated: at once if the present ring has not been tried yet (the
  *  attempt is then reset), else after the next snapshot. */

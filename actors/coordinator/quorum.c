@@ -1,17 +1,12 @@
 /*  quorum.c - see quorum.h. */
 #include "quorum.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "core/machines.h"
 #include "messages/memory.h"
-
-void quorum_identify (attempt_state_t *attempt, const ring_t *ring)
-{
-    attempt->machine = ring_machine (ring, attempt->node);
-    attempt->unit = ring_unit (ring, attempt->node);
-}
 
 void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64_t rotation)
 {
@@ -22,15 +17,8 @@ void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64
     uint8_t first = (uint8_t) (own >= 0 ? (unsigned) own : rotation % n);
     for (uint8_t i = 0; i < n; i++) {
         const slot_t *row = ring_slot (ring, partition, (uint8_t) ((first + i) % n));
-        if (row->owner == 0 || (self->ignored >> row->slot & 1))
-            continue;
-        attempt_state_t *attempt = quorum_add (self, row->slot, row->owner, false);
-        attempt->unready = row->phase != SLOT_READY;
-        if (ring_is_distant (ring, row->owner))
-            attempt->far_us = ring_distance_us (ring, row->owner);
-        if (!ring_reachable (ring, row->owner))
-            attempt->result = RESULT_DOWN;
-        quorum_identify (attempt, ring);
+        if (row->owner != 0 && !(self->ignored >> row->slot & 1))
+            attempts_init_owner (&self->items[self->count++], ring, row);
     }
 }
 
@@ -38,7 +26,7 @@ void quorum_follow_ring (quorum_t *self, const ring_t *ring)
 {
     for (attempt_state_t *attempt = self->items; attempt < self->items + self->count; attempt++)
         if (ring_member (ring, attempt->node) != NULL)
-            quorum_identify (attempt, ring);
+            attempts_on_ring (attempt, ring);
 }
 
 static bool s_are_coshards (const attempt_state_t *one, const attempt_state_t *other)
@@ -114,12 +102,7 @@ attempt_state_t *quorum_add (quorum_t *self, uint8_t slot, uint64_t node, bool h
     if (self->count == LIMIT_ATTEMPTS_COUNT)
         return NULL;
     attempt_state_t *attempt = &self->items[self->count++];
-    *attempt = (attempt_state_t){.slot = slot,
-                                 .node = node,
-                                 .unit = node,
-                                 .hint = hint,
-                                 .result = RESULT_PENDING,
-                                 .due_us = UINT64_MAX};
+    attempts_init (attempt, slot, node, hint);
     return attempt;
 }
 
@@ -207,7 +190,7 @@ attempt_state_t *quorum_add_hint (quorum_t *self, const ring_t *ring, uint8_t sl
     attempt_state_t *attempt = quorum_add (self, slot, node, true);
     if (attempt == NULL)
         return NULL;
-    quorum_identify (attempt, ring);
+    attempts_on_ring (attempt, ring);
     return attempt;
 }
 
@@ -231,6 +214,19 @@ static uint64_t s_unit (const quorum_t *self, const attempt_state_t *attempt)
     return by_machine && attempt->machine != 0 ? attempt->machine : attempt->unit;
 }
 
+/*  Asserts what must hold for each attempt that counts. None of it depends on what a peer sends. */
+static void s_assert_countable (const quorum_t *self, const attempt_state_t *attempt)
+{
+    assert (attempt->node != 0 && attempt->slot < LIMIT_N);
+    assert (quorum_counts (self, attempt->slot));
+    if (!(QUORUM_RESULT (attempt->result) & QUORUM_GOOD))
+        return;
+    assert (attempts_has_ended (attempt));
+    /* A hint must never pass for an owner's copy, and only the fallback can tell that it has one. */
+    assert (attempt->result != RESULT_STORED || !attempt->hint);
+    assert (attempt->result != RESULT_HINTED || (attempt->hint && attempts_was_asked (attempt)));
+}
+
 /*  Counts the attempts of `set` (a bit each) with distinct slots and nodes. Owners come first, so
  *  that a node's hint does not displace its own slot. */
 static size_t s_distinct_in (const quorum_t *self, uint32_t set, unsigned among)
@@ -249,14 +245,17 @@ static size_t s_distinct_in (const quorum_t *self, uint32_t set, unsigned among)
                 again = nodes[j] == s_unit (self, attempt);
             if (again)
                 continue;
+            s_assert_countable (self, attempt);
+            assert (count < LIMIT_N); /* Each slot counts once. */
             slots |= 1u << attempt->slot;
-            nodes[count++] = s_unit (self, attempt); /* no more than there are slots */
+            nodes[count++] = s_unit (self, attempt);
         }
     return count;
 }
 
 size_t quorum_count_set (const quorum_t *self, uint32_t set)
 {
+    assert ((uint64_t) set >> self->count == 0);
     size_t sum = 0;
     for (size_t i = 0; i < self->parts_count; i++) {
         size_t count = s_distinct_in (self, set, self->parts[i].slots);
@@ -300,7 +299,7 @@ size_t quorum_expected (const quorum_t *self, bool owners_only)
     uint32_t set = 0;
     for (size_t i = 0; i < self->count; i++) {
         const attempt_state_t *attempt = &self->items[i];
-        bool waiting = attempt->result == RESULT_PENDING && attempt->asked && !attempt->late;
+        bool waiting = attempts_is_outstanding (attempt) && !attempt->late;
         bool read = (QUORUM_RESULT (attempt->result) & QUORUM_READ) != 0;
         if ((waiting || read) && !(owners_only && attempt->hint))
             set |= (uint32_t) 1 << i;
@@ -352,6 +351,6 @@ size_t quorum_outstanding (const quorum_t *self)
 {
     size_t count = 0;
     for (size_t i = 0; i < self->count; i++)
-        count += self->items[i].asked && self->items[i].result == RESULT_PENDING;
+        count += attempts_is_outstanding (&self->items[i]);
     return count;
 }

@@ -16,43 +16,7 @@
 #ifndef CARTWHEEL_QUORUM_H
 #define CARTWHEEL_QUORUM_H
 
-#include "core/ring.h"
-
-typedef struct {
-    uint64_t node;
-    uint64_t machine; /* its ring_machine; for a remote slot it may be 0 */
-    uint64_t unit;    /* its ring_unit */
-    uint64_t far_us;  /* its ring_distance_us, if it is a distant owner; otherwise 0 */
-    uint8_t slot;
-    bool hint; /* a fallback: its hint for the slot is meant, not the slot itself */
-    bool asked;
-    bool minting;        /* was asked to mint, and has not answered */
-    bool unready;        /* an owner that takes writes and answers no reads (slot_phase_t) */
-    bool includes_hints; /* its answer includes hints that its own record lacks */
-    bool ring_differs;   /* It is asked again after a pause (fence.h). */
-    bool partial;        /* It got a patch, or may answer with a digest. */
-    bool source;         /* Digests wait for its state (digests.h). */
-    bool late;           /* it has timed out or is suspected, so a fallback may be asked */
-    bool queued;         /* Its last message is large, or is queued behind a large one. */
-    bool flushing;       /* It has the state otherwise than by a try, and will acknowledge it. */
-    bool withheld;       /* Its last try sent nothing, and ends when a ping shows a loss. */
-    bool bypassed;       /* It was asked through another node too (bypass.h). */
-    uint8_t sent_type;   /* the message_type_t of its last message */
-    result_t result;     /* PENDING until it answered; DOWN when it is not reachable */
-    status_t status;     /* why it refused */
-    unsigned tries;
-    unsigned ring_mismatches; /* how often in a row its ring differed */
-    unsigned mints;           /* how often it was asked to mint */
-    uint32_t edition;         /* of the operation's versions, when it was last asked */
-    uint64_t asked_us;        /* the first time */
-    uint64_t sent_us;         /* the last time */
-    uint64_t due_us;          /* the end of its time-out; UINT64_MAX: timed out, and not repeated */
-    uint64_t took_us;
-    uint64_t digest;     /* the hash of its state; 0: not known */
-    uint64_t carried_us; /* since when its last message may be queued (pings.h), or 0 */
-    uint64_t relay;      /* the node that passes that message on; 0: none */
-    uint64_t bypass_us;  /* The answer to its bypass is awaited until then; 0: it is not. */
-} attempt_state_t;
+#include "attempts.h"
 
 /*  A region's part of a quorum that needs several. */
 typedef struct {
@@ -77,9 +41,7 @@ typedef struct {
  *  `rotation` picks the first, to spread the load. Slots of unreachable nodes are DOWN, and slots
  *  that are not READY are `unready`. */
 void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64_t rotation);
-/*  Sets the attempt's `machine` and `unit`, by which it counts. */
-void quorum_identify (attempt_state_t *attempt, const ring_t *ring);
-/*  Call it for each new ring. Those ids change when a shard joins or a node moves, and a node with
+/*  Call it for each new ring. An attempt's `machine` and `unit` change when a shard joins or a node moves, and a node with
  *  the ids of two rings would count twice. */
 void quorum_follow_ring (quorum_t *self, const ring_t *ring);
 

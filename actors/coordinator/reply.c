@@ -77,10 +77,10 @@ static attempt_list_t s_explain (const coordinator_t *self, const operation_t *o
     attempt_list_t list = {.items = memory_new (operation->quorum.count, sizeof (attempt_t))};
     for (size_t i = 0; i < operation->quorum.count; i++) {
         const attempt_state_t *asked = &operation->quorum.items[i];
-        if (!asked->asked && asked->result == RESULT_PENDING)
+        if (asked->phase == ATTEMPT_UNASKED)
             continue;
         uint64_t took = asked->took_us;
-        if (asked->asked && asked->result == RESULT_PENDING)
+        if (attempts_is_outstanding (asked))
             took = self->now_us - asked->asked_us;
         attempt_t *attempt = &list.items[list.count++];
         GIVE (attempt, attempt, node, reply_node_name (self, asked->node));
@@ -88,7 +88,7 @@ static attempt_list_t s_explain (const coordinator_t *self, const operation_t *o
         GIVE (attempt, attempt, role, bytes_text (asked->hint ? "fallback" : "owner"));
         GIVE (attempt, attempt, result, bytes_text (result_name (asked->result)));
         GIVE (attempt, attempt, took, took);
-        if (with_starts && asked->asked)
+        if (with_starts && attempts_was_asked (asked))
             GIVE (attempt, attempt, asked, asked->asked_us - operation->began_us);
     }
     return list;

@@ -14,7 +14,7 @@ static void s_reconsider (coordinator_t *self, operation_t *operation)
         attempt_state_t *attempt = &operation->quorum.items[i];
         if (attempt->result != RESULT_PENDING || ring_reachable (self->ring, attempt->node))
             continue;
-        attempt->result = RESULT_DOWN;
+        attempts_on_down (attempt);
         operation_wake (operation, self->now_us);
     }
     if (operation->op == OP_INSPECT && operation->get.holders_count > 0)

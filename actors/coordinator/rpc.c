@@ -136,9 +136,7 @@ void rpc_expect (coordinator_t *self, operation_t *operation, uint64_t bytes)
     operation->large_bytes = bytes;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *attempt = &operation->quorum.items[i];
-        bool answered =
-            attempt->result != RESULT_PENDING || attempt->ring_differs || attempt->digest != 0;
-        if (attempt->asked && !answered)
+        if (attempts_is_outstanding (attempt) && !attempt->ring_differs && attempt->digest == 0)
             cross_region_note (self, operation, attempt, bytes);
     }
 }
@@ -161,15 +159,9 @@ static void s_begin_try (coordinator_t *self, operation_t *operation, attempt_st
         unsigned more = attempt->tries - BACKOFF_FROM;
         timeout_us <<= more < BACKOFF_MAX ? more : BACKOFF_MAX;
     }
-    if (!attempt->asked)
-        attempt->asked_us = self->now_us; /* `took` counts from the first try */
-    attempt->asked = true;
-    attempt->ring_differs = false;
-    attempt->edition = operation->edition;
-    attempt->tries++;
-    attempt->late = attempt->late || peer_health_suspects (&self->peer_health, attempt->node);
-    attempt->sent_us = self->now_us;
-    attempt->due_us = self->now_us + timeout_us;
+    attempts_on_try (attempt, operation->edition,
+                     peer_health_suspects (&self->peer_health, attempt->node), self->now_us,
+                     self->now_us + timeout_us);
     operation_wake (operation, attempt->due_us);
 }
 
@@ -177,10 +169,7 @@ void rpc_ask_through (coordinator_t *self, operation_t *operation, attempt_state
                       const message_t *message, uint64_t relay)
 {
     s_begin_try (self, operation, attempt, message);
-    attempt->sent_type = (uint8_t) message->type;
-    attempt->relay = relay;
-    attempt->carried_us = self->now_us;
-    attempt->flushing = attempt->withheld = false;
+    attempts_on_sent (attempt, message->type, relay);
     cross_region_note (self, operation, attempt,
                        s_bytes (message) + s_bytes_back (operation, message));
 }
@@ -199,10 +188,10 @@ static bool s_withhold (coordinator_t *self, const operation_t *operation, attem
         (node != attempt->node && peer_health_suspects (&self->peer_health, node)))
         return false;
     if (!pings_confirm_loss (self, node, operation->id, attempt->carried_us)) {
-        attempt->withheld = !attempt->queued && node == attempt->node;
+        attempts_on_withheld (attempt, !attempt->queued && node == attempt->node);
         return true;
     }
-    attempt->carried_us = 0;
+    attempts_on_gone (attempt);
     /* A large message gets one more time-out: a relay may have just passed it on. */
     return attempt->queued;
 }
@@ -211,7 +200,7 @@ static bool s_withhold (coordinator_t *self, const operation_t *operation, attem
 static bool s_is_released (const coordinator_t *self, const operation_t *operation,
                            const attempt_state_t *attempt)
 {
-    return attempt->withheld && attempt->result == RESULT_PENDING &&
+    return attempt->withheld && attempt->phase == ATTEMPT_AWAITS_REPLY &&
            pings_show_gone (self, attempt->node, operation->id, attempt->carried_us);
 }
 
@@ -219,8 +208,8 @@ void rpc_release (const coordinator_t *self, operation_t *operation)
 {
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *attempt = &operation->quorum.items[i];
-        if (attempt->due_us != UINT64_MAX && s_is_released (self, operation, attempt)) {
-            attempt->due_us = self->now_us;
+        if (s_is_released (self, operation, attempt)) {
+            attempts_on_deadline (attempt, self->now_us);
             operation_wake (operation, attempt->due_us);
         }
     }
@@ -242,11 +231,8 @@ void rpc_ask (coordinator_t *self, operation_t *operation, attempt_state_t *atte
 
 void rpc_wait (const coordinator_t *self, operation_t *operation, attempt_state_t *attempt)
 {
-    attempt->result = RESULT_PENDING;
-    attempt->late = false;
-    attempt->flushing = true;
-    attempt->sent_us = attempt->carried_us = self->now_us;
-    attempt->due_us = self->now_us + s_flush_timeout (self, attempt->node);
+    attempts_on_flush_wait (attempt, self->now_us,
+                            self->now_us + s_flush_timeout (self, attempt->node));
     operation_wake (operation, attempt->due_us);
 }
 
@@ -325,7 +311,7 @@ void rpc_use_patch (const coordinator_t *self, attempt_state_t *attempt, bytes_t
     replicate->patched = hash_bytes (replicate->state);
     if (replicate->patched == 0)
         return;
-    attempt->partial = true;
+    attempts_on_partial (attempt, true);
     bytes_clear (&replicate->state);
     replicate->state = bytes_share (patch);
 }
@@ -338,11 +324,22 @@ bool rpc_counts_on (const coordinator_t *self, const attempt_state_t *attempt)
 
 /* ---- from the replicas ---- */
 
-attempt_state_t *rpc_find (const coordinator_t *self, operation_t *operation,
-                           const message_t *message, uint8_t slot)
+attempt_state_t *rpc_find (coordinator_t *self, operation_t *operation, const message_t *message,
+                           uint8_t slot)
 {
     uint64_t node = message->from.node == 0 ? ring_self (self->ring) : message->from.node;
-    return operation_attempt (operation, node, slot, self->now_us);
+    attempt_state_t *attempt = quorum_find (&operation->quorum, slot, node);
+    if (attempt == NULL)
+        return NULL;
+    bool to_write = message->type == MESSAGE_mint_reply || operation_is_minted (operation);
+    answer_fit_t fit = attempts_on_answer (attempt, to_write, self->now_us);
+    if (fit == ANSWER_MISFIT) {
+        self->misfit_answers++;
+        effects_log (EFFECTS (self), LEVEL_DEBUG,
+                     "dropped an answer that fits no transition from phase %u (%llu so far)",
+                     attempt->phase, (unsigned long long) self->misfit_answers);
+    }
+    return fit == ANSWER_TAKEN ? attempt : NULL;
 }
 
 void rpc_learn (coordinator_t *self, const attempt_state_t *attempt, peer_health_kind_t kind,
@@ -405,15 +402,15 @@ void rpc_suspect (coordinator_t *self, uint64_t node)
 
 bool rpc_time_out (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt)
 {
-    if (!attempt->asked || attempt->result != RESULT_PENDING || self->now_us < attempt->due_us)
+    if (!attempts_has_timer (attempt) || self->now_us < attempt->due_us)
         return false;
     /* the node answered: its rows may have been lost on their way to gossip */
-    if (attempt->ring_differs) {
-        fence_renew (attempt);
+    if (attempt->phase == ATTEMPT_AWAITS_RING) {
+        attempts_on_reset (attempt);
         return false;
     }
     if (self->lag_us > LAG_US) { /* answers may be waiting in this node's queues */
-        attempt->due_us = self->now_us + LAG_GRACE_US;
+        attempts_on_deadline (attempt, self->now_us + LAG_GRACE_US);
         return false;
     }
     uint64_t excused_us = s_excused_us (self, operation, attempt);
@@ -429,15 +426,13 @@ bool rpc_time_out (coordinator_t *self, const operation_t *operation, attempt_st
     }
     excused_us = look_us > 0 ? look_us : excused_us;
     if (self->now_us < excused_us) {
-        attempt->due_us = excused_us;
+        attempts_on_deadline (attempt, excused_us);
         return false;
     }
-    attempt->due_us = UINT64_MAX;
-    attempt->late = true;
-    if (s_is_released (self, operation, attempt)) { /* The ping and the repeat are one try. */
-        attempt->withheld = false;
-        attempt->tries--;
-    } else if (peer_health_miss (&self->peer_health, attempt->node, attempt->sent_us, self->now_us))
+    bool released = s_is_released (self, operation, attempt);
+    attempts_on_time_out (attempt, released);
+    if (!released &&
+        peer_health_miss (&self->peer_health, attempt->node, attempt->sent_us, self->now_us))
         rpc_suspect (self, attempt->node);
     return true;
 }

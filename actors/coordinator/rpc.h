@@ -1,7 +1,6 @@
 /*  rpc.h - an operation's requests to replicas: their nodes, time-outs and stamps.
  *
- *  An attempt is one slot of the operation's quorum and the node that is asked for it (quorum.h).
- *  Times are those of the current event.
+ *  This module sends the tries of attempts (attempts.h), and decides when they have timed out.
  *
  *  A try counts even if its message is withheld (pings.h), so a silent node is given up after the
  *  same time. A node that gossip finds far away is not late while a large state is on its link, for
@@ -60,9 +59,11 @@ message_t *rpc_replicate (const coordinator_t *self, const operation_t *operatio
 void rpc_use_patch (const coordinator_t *self, attempt_state_t *attempt, bytes_t patch,
                     replicate_t *replicate);
 
-/*  The attempt to which a reply about `slot` belongs, or NULL. */
-attempt_state_t *rpc_find (const coordinator_t *self, operation_t *operation,
-                           const message_t *message, uint8_t slot);
+/*  Returns the attempt that takes a reply about `slot`, and notes the reply's time there. Returns
+ *  NULL if the reply is late or a duplicate, or fits no transition; the coordinator counts those
+ *  in `misfit_answers`. */
+attempt_state_t *rpc_find (coordinator_t *self, operation_t *operation, const message_t *message,
+                           uint8_t slot);
 
 /*  Learns the time of an answer, unless it has come by a bypass (bypass.h). */
 void rpc_learn (coordinator_t *self, const attempt_state_t *attempt, peer_health_kind_t kind,

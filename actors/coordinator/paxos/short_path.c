@@ -174,7 +174,7 @@ static short_path_outcome_t s_advance_promise (coordinator_t *self, operation_t 
     if (QUORUM_RESULT (peer->result) & QUORUM_READ)
         return s_on_promise (self, operation, operation->states[place]);
     bool fails = peer->result != RESULT_PENDING || peer->ring_differs;
-    if (!fails && !peer->asked)
+    if (!fails && !attempts_was_asked (peer))
         votes_ask (self, operation, peer);
     return fails ? s_leave (self, operation)
                  : s_await (self, operation, peer->node, operation->paxos->resume_us);
@@ -208,7 +208,8 @@ void short_path_take (coordinator_t *self, operation_t *operation, mint_reply_t 
     paxos->minted = true;
     phases_enter (operation, PROPOSER_SHORT_DECIDE);
     paxos->vote_began_us = self->now_us;
-    s_home (self, operation)->result = RESULT_ABSENT; /* It has accepted, and shows no state. */
+    /* The home has accepted, and shows no state. */
+    attempts_on_presumed (s_home (self, operation), RESULT_ABSENT, 0);
 }
 
 /* ---- PROPOSER_SHORT_DECIDE ---- */
@@ -257,8 +258,8 @@ void short_path_commit (coordinator_t *self, operation_t *operation, unsigned st
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *peer = &operation->quorum.items[i];
         if (stored >> peer->slot & 1) {
-            peer->result = RESULT_STORED;
-            peer->took_us = self->now_us - operation->paxos->vote_began_us;
+            attempts_on_presumed (peer, RESULT_STORED,
+                                  self->now_us - operation->paxos->vote_began_us);
             count++;
         }
     }
@@ -268,8 +269,6 @@ void short_path_commit (coordinator_t *self, operation_t *operation, unsigned st
     message_t *message = fanout_message (self, operation, home->slot, home->node, false);
     message->replicate.step = SHORT_COMMIT;
     rpc_send (self, home->node, &message);
-    home->asked = true;
-    home->asked_us = self->now_us;
-    home->due_us = operation->deadline_us;
+    attempts_on_commit (home, self->now_us, operation->deadline_us);
     operation->paxos->at_peers = true;
 }

@@ -71,7 +71,7 @@ void votes_begin_write_back (coordinator_t *self, operation_t *operation, bytes_
     votes_begin (self, operation, state);
     for (size_t i = 0; i < quorum->count; i++)
         if (stored >> quorum->items[i].slot & 1)
-            quorum->items[i].result = RESULT_FOUND;
+            attempts_on_presumed (&quorum->items[i], RESULT_FOUND, 0);
 }
 
 /* ---- the time of a vote ---- */
@@ -234,7 +234,8 @@ static void s_hedge (coordinator_t *self, const vote_rule_t *rule, operation_t *
     paxos->spared = 0;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         const attempt_state_t *owner = &operation->quorum.items[i];
-        if (!owner->asked || owner->digest != 0 || (QUORUM_RESULT (owner->result) & QUORUM_READ))
+        if (!attempts_was_asked (owner) || owner->digest != 0 ||
+            (QUORUM_RESULT (owner->result) & QUORUM_READ))
             continue;
         self->late_voter = owner->node;
         /* A large state makes each owner late, so this node stays the source until it times out. */
@@ -247,8 +248,8 @@ static void s_hedge (coordinator_t *self, const vote_rule_t *rule, operation_t *
 static void s_resolve (coordinator_t *self, operation_t *operation)
 {
     for (attempt_state_t *owner; (owner = digests_resolve (self, operation)) != NULL;) {
-        owner->digest = 0;
-        owner->due_us = UINT64_MAX;
+        attempts_on_hashed (owner, 0);
+        attempts_on_try_ended (owner);
     }
 }
 
@@ -274,9 +275,9 @@ void votes_ask (coordinator_t *self, operation_t *operation, attempt_state_t *ow
         rpc_use_patch (self, owner, paxos->patch, &message->replicate);
     rpc_ask (self, operation, owner, &message);
     if (paxos->sent.size > 0 && self->settings.durability != DURABILITY_BATCH)
-        owner->due_us += FLUSH_US;
+        attempts_on_deadline (owner, owner->due_us + FLUSH_US);
     if (owner->partial)
-        owner->due_us += paxos->sent.size / BYTES_A_US;
+        attempts_on_deadline (owner, owner->due_us + paxos->sent.size / BYTES_A_US);
 }
 
 votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation)
@@ -297,8 +298,7 @@ votes_outcome_t votes_advance (coordinator_t *self, operation_t *operation)
         return VOTES_TOO_FEW;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *owner = &operation->quorum.items[i];
-        if (owner->result == RESULT_PENDING && owner->due_us == UINT64_MAX &&
-            !(operation->paxos->spared >> owner->slot & 1))
+        if (attempts_awaits_try (owner) && !(operation->paxos->spared >> owner->slot & 1))
             votes_ask (self, operation, owner);
     }
     return VOTES_AWAITED;
@@ -314,7 +314,7 @@ void votes_take (coordinator_t *self, operation_t *operation, message_t *message
     if (!stored && reply->status == STATUS_NOT_FOUND) { /* The owner lacks the patch's base. */
         memory_budget_drop (self, operation, &operation->paxos->patch);
         if (owner->partial && owner->result == RESULT_PENDING)
-            fence_renew (owner);
+            attempts_on_reset (owner);
         return;
     }
     if (!stored && reply->status == STATUS_UNAVAILABLE) { /* The owner is asked again. */
@@ -326,14 +326,14 @@ void votes_take (coordinator_t *self, operation_t *operation, message_t *message
     /* A put that a full disk would refuse ends at its promise, so its outcome is certain. */
     bool full = reply->status == STATUS_READ_ONLY && operation->paxos->phase == PROPOSER_PREPARE &&
                 operation->op == OP_PUT && !operation->paxos->write.doubtful;
-    owner->status = (status_t) reply->status;
-    owner->result = RESULT_REFUSED;
-    owner->digest = 0;
-    if (!stored || full || !memory_budget_request (self, operation, reply->state.size))
+    attempts_on_read_status (owner, (status_t) reply->status, false);
+    if (!stored || full || !memory_budget_request (self, operation, reply->state.size)) {
+        attempts_on_result (owner, RESULT_REFUSED);
         return;
+    }
     catch_up_note (self, operation, owner->slot, &reply->holders);
     if (reply->digest != 0) {
-        digests_hold (owner, reply->digest);
+        attempts_on_digest (owner, reply->digest);
         return;
     }
     /* The size explains why this node was late. Without it, the next large state would travel. */
@@ -342,7 +342,7 @@ void votes_take (coordinator_t *self, operation_t *operation, message_t *message
     if (operation->paxos->phase == PROPOSER_SHORT_DECIDE)
         rpc_learn (self, owner, PEER_HEALTH_FLUSH, message);
     bool has_state = reply->state.size > 0 || operation->paxos->phase == PROPOSER_WRITE_BACK;
-    owner->result = has_state ? RESULT_FOUND : RESULT_ABSENT;
+    attempts_on_result (owner, has_state ? RESULT_FOUND : RESULT_ABSENT);
     bytes_t state = message_keep (message, &reply->state);
     memory_budget_keep (self, operation, &operation->states[owner - operation->quorum.items],
                         &state);

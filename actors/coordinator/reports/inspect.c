@@ -125,7 +125,7 @@ static void s_ask_owners (coordinator_t *self, operation_t *operation)
 {
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *attempt = &operation->quorum.items[i];
-        if (attempt->result == RESULT_PENDING && (!attempt->asked || attempt->due_us == UINT64_MAX))
+        if (attempts_awaits_try (attempt))
             get_ask (self, operation, attempt);
     }
 }

@@ -33,7 +33,7 @@ static bool s_find_awaited (const coordinator_t *self, const operation_t *operat
         const attempt_state_t *attempt = &quorum->items[i];
         bool awaited = operation->phase == PHASE_LOOKUP
                            ? operation->write.lookup.awaited >> attempt->slot & 1
-                           : attempt->asked && attempt->result == RESULT_PENDING;
+                           : attempts_is_outstanding (attempt);
         if (!awaited || !quorum_counts (quorum, attempt->slot))
             continue;
         s_blame (blame, attempt->node);

@@ -7,6 +7,7 @@ unit_tests += %D%/unit
 	%D%/put_rig.h \
 	%D%/test_add.c \
 	%D%/test_admission.c \
+	%D%/test_attempts.c \
 	%D%/test_background.c \
 	%D%/test_bypass.c \
 	%D%/test_coordinator.c \

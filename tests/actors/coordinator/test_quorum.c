@@ -31,7 +31,7 @@ Test (quorum, this_node_comes_first)
                 const attempt_state_t *attempt = &quorum.items[i];
                 cr_assert_eq (attempt->node, (partition + attempt->slot) % 3 + 1);
                 cr_assert_eq (attempt->result, RESULT_PENDING);
-                cr_assert_not (attempt->asked);
+                cr_assert_eq (attempt->phase, ATTEMPT_UNASKED);
                 cr_assert_eq (quorum_slot (&quorum, attempt->slot), attempt, "each slot once");
             }
             cr_assert_null (quorum_slot (&quorum, 3));
@@ -102,8 +102,14 @@ static void s_add (quorum_t *quorum, uint8_t slot, uint64_t node, bool hint, res
 {
     attempt_state_t *attempt = quorum_add (quorum, slot, node, hint);
     cr_assert_not_null (attempt);
-    attempt->result = result;
-    attempt->asked = true;
+    attempts_on_try (attempt, 0, false, 0, 1);
+    if (result == RESULT_DOWN)
+        attempts_on_down (attempt);
+    else if (QUORUM_RESULT (result) & QUORUM_STORED)
+        attempts_on_stored (attempt);
+    else if (result != RESULT_PENDING)
+        attempts_on_result (attempt, result);
+    cr_assert_eq (attempt->result, result);
 }
 
 Test (quorum, a_node_counts_once_and_a_slot_counts_once)
@@ -120,9 +126,9 @@ Test (quorum, a_node_counts_once_and_a_slot_counts_once)
     cr_assert_eq (quorum_count (&quorum, QUORUM_STORED, true), 1, "owners alone");
     s_add (&quorum, 2, 9, true, RESULT_HINTED);
     cr_assert_eq (quorum_count (&quorum, QUORUM_STORED, false), 2, "for the same slot");
-    quorum_find (&quorum, 1, 6)->result = RESULT_STORED;
+    attempts_on_stored (quorum_find (&quorum, 1, 6));
     cr_assert_eq (quorum_count (&quorum, QUORUM_STORED, false), 3);
-    quorum_find (&quorum, 2, 7)->result = RESULT_STORED;
+    attempts_on_stored (quorum_find (&quorum, 2, 7));
     cr_assert_eq (quorum_count (&quorum, QUORUM_STORED, false), 3);
     cr_assert_eq (quorum_count (&quorum, QUORUM_STORED, true), 3);
     cr_assert_eq (quorum_count (&quorum, QUORUM_READ, false), 0);
@@ -192,9 +198,10 @@ Test (quorum, what_was_asked_and_has_not_answered_is_outstanding)
     quorum_t quorum = {0};
     quorum_init (&quorum, ring, 0, 0);
     cr_assert_eq (quorum_outstanding (&quorum), 0);
-    quorum.items[0].asked = quorum.items[1].asked = true;
+    for (size_t i = 0; i < 2; i++)
+        attempts_on_try (&quorum.items[i], 0, false, 0, 1);
     cr_assert_eq (quorum_outstanding (&quorum), 2);
-    quorum.items[0].result = RESULT_REFUSED;
+    attempts_on_result (&quorum.items[0], RESULT_REFUSED);
     cr_assert_eq (quorum_outstanding (&quorum), 1);
     ring_destroy (&ring);
 }
@@ -239,7 +246,8 @@ Test (quorum, a_shard_beside_an_owner_is_the_last_fallback_and_adds_nothing)
         quorum_t quorum = {0};
         quorum_init (&quorum, ring, 0, 0);
         cr_assert_not (quorum_has_coshards (&quorum));
-        quorum_slot (&quorum, 1)->result = quorum_slot (&quorum, 2)->result = RESULT_DOWN;
+        attempts_on_down (quorum_slot (&quorum, 1));
+        attempts_on_down (quorum_slot (&quorum, 2));
         cr_assert_eq (quorum_available (&quorum, ring, false), 2);
         cr_assert_neq (quorum_add_fallback (&quorum, ring, 1)->node, coshard);
         cr_assert_eq (quorum_add_fallback (&quorum, ring, 2)->node, coshard);
@@ -253,7 +261,8 @@ Test (quorum, a_node_counts_once_if_a_shard_joins_during_the_request)
     ring_t *before = s_ring (3, 4, 0), *after = s_ring_with_coshard (5);
     quorum_t quorum = {0};
     quorum_init (&quorum, before, 0, 0);
-    quorum_slot (&quorum, 1)->result = quorum_slot (&quorum, 2)->result = RESULT_DOWN;
+    attempts_on_down (quorum_slot (&quorum, 1));
+    attempts_on_down (quorum_slot (&quorum, 2));
     quorum_follow_ring (&quorum, after);
     quorum_add_hint (&quorum, after, 1, 1);
     quorum_add_hint (&quorum, after, 2, 5);
