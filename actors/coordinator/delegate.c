@@ -43,11 +43,11 @@ step_t delegate_change_reply (coordinator_t *self, operation_t *operation, messa
         REPLY (self, operation, user_reply, &done, STATUS_OK);
         codec_clear (&user_reply_schema, &done);
     } else if (reply->reason != REASON_NONE)
-        reply_failure_for (self, operation, (reason_t) reply->reason, "%.*s",
-                           (int) reply->message.size, (const char *) reply->message.data);
+        reply_send_failure_for (self, operation, (reason_t) reply->reason, "%.*s",
+                                (int) reply->message.size, (const char *) reply->message.data);
     else
-        reply_failure (self, operation, (status_t) reply->status, "%.*s", (int) reply->message.size,
-                       (const char *) reply->message.data);
+        reply_send_failure (self, operation, (status_t) reply->status, "%.*s",
+                            (int) reply->message.size, (const char *) reply->message.data);
     return STEP_DONE;
 }
 

@@ -61,13 +61,14 @@ static step_t s_check_certificate (coordinator_t *self, op_t op, const request_t
     if (!self->has_certificates || key_list_has (&self->allowed_keys.operators, event->key))
         return STEP_CONTINUE;
     if (!key_list_has (&self->allowed_keys.clients, event->key))
-        reply_refusal (self, event->client, request->id, STATUS_FORBIDDEN,
-                       "this client's certificate is not in security/clients any more");
+        reply_send_refusal (self, event->client, request->id, STATUS_FORBIDDEN,
+                            "this client's certificate is not in security/clients any more");
     else if (op_guarded (op))
-        reply_refusal (self, event->client, request->id, STATUS_FORBIDDEN,
-                       "%s is for operators: put this client's public certificate into the folder "
-                       "security/operators of this node, and send the node SIGHUP",
-                       op_name (op));
+        reply_send_refusal (
+            self, event->client, request->id, STATUS_FORBIDDEN,
+            "%s is for operators: put this client's public certificate into the folder "
+            "security/operators of this node, and send the node SIGHUP",
+            op_name (op));
     else
         return STEP_CONTINUE;
     return STEP_DONE;
@@ -151,10 +152,11 @@ step_t permission_check (coordinator_t *self, op_t op, const request_t *request,
             s_hinders_change (self, op, request,
                               user != NULL ? !user_row_is_signed (user, keyring->row_key) : !known);
     if (why != NULL)
-        reply_refusal (self, event->client, request->id, STATUS_FORBIDDEN, "%s", why);
+        reply_send_refusal (self, event->client, request->id, STATUS_FORBIDDEN, "%s", why);
     else if (lack != NULL)
-        reply_refusal (self, event->client, request->id, STATUS_FORBIDDEN, "%s: the user %.*s %s",
-                       op_name (op), (int) user->name.size, user->name.data, lack);
+        reply_send_refusal (self, event->client, request->id, STATUS_FORBIDDEN,
+                            "%s: the user %.*s %s", op_name (op), (int) user->name.size,
+                            user->name.data, lack);
     else
         return known ? STEP_CONTINUE : s_check_certificate (self, op, request, event);
     return STEP_DONE;

@@ -130,8 +130,8 @@ void reply_send (coordinator_t *self, operation_t *operation, status_t status,
 }
 
 /*  `operation` is NULL if the request never became one. */
-static step_t s_refuse (coordinator_t *self, bytes_t client, bytes_t id, status_t status,
-                        reason_t reason, const operation_t *operation, const char *text)
+static void s_refuse (coordinator_t *self, bytes_t client, bytes_t id, status_t status,
+                      reason_t reason, const operation_t *operation, const char *text)
 {
     error_reply_t failure = {0};
     GIVE (error_reply, &failure, status, bytes_text (status_name (status)));
@@ -160,20 +160,18 @@ static step_t s_refuse (coordinator_t *self, bytes_t client, bytes_t id, status_
     GIVE (error_reply, &failure, clock, self->now_us / 1000);
     s_send (self, client, NULL, status, &error_reply_schema, &failure);
     codec_clear (&error_reply_schema, &failure);
-    return STEP_DONE;
 }
 
-static step_t s_fail (coordinator_t *self, operation_t *operation, status_t status, reason_t reason,
-                      const char *text)
+static void s_fail (coordinator_t *self, operation_t *operation, status_t status, reason_t reason,
+                    const char *text)
 {
     if (operation->client.size > 0)
         s_refuse (self, operation->client, operation->reply_id, status, reason, operation, text);
     s_done (self, operation, status);
-    return STEP_DONE;
 }
 
-step_t reply_failure (coordinator_t *self, operation_t *operation, status_t status,
-                      const char *format, ...)
+void reply_send_failure (coordinator_t *self, operation_t *operation, status_t status,
+                         const char *format, ...)
 {
     char text[LIMIT_SENTENCE_BYTES];
     va_list arguments;
@@ -181,11 +179,11 @@ step_t reply_failure (coordinator_t *self, operation_t *operation, status_t stat
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
     secret_text_hide (text);
-    return s_fail (self, operation, status, REASON_NONE, text);
+    s_fail (self, operation, status, REASON_NONE, text);
 }
 
-step_t reply_failure_for (coordinator_t *self, operation_t *operation, reason_t reason,
-                          const char *format, ...)
+void reply_send_failure_for (coordinator_t *self, operation_t *operation, reason_t reason,
+                             const char *format, ...)
 {
     char text[LIMIT_SENTENCE_BYTES];
     va_list arguments;
@@ -193,11 +191,11 @@ step_t reply_failure_for (coordinator_t *self, operation_t *operation, reason_t 
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
     secret_text_hide (text);
-    return s_fail (self, operation, reason_status (reason), reason, text);
+    s_fail (self, operation, reason_status (reason), reason, text);
 }
 
-step_t reply_refusal (coordinator_t *self, bytes_t client, bytes_t id, status_t status,
-                      const char *format, ...)
+void reply_send_refusal (coordinator_t *self, bytes_t client, bytes_t id, status_t status,
+                         const char *format, ...)
 {
     char text[LIMIT_SENTENCE_BYTES];
     va_list arguments;
@@ -206,13 +204,13 @@ step_t reply_refusal (coordinator_t *self, bytes_t client, bytes_t id, status_t 
     va_end (arguments);
     secret_text_hide (text);
     assert (status != STATUS_TIMEOUT && status != STATUS_UNKNOWN);
-    return s_refuse (self, client, id, status, REASON_NONE, NULL, text);
+    s_refuse (self, client, id, status, REASON_NONE, NULL, text);
 }
 
-step_t reply_refusal_for (coordinator_t *self, bytes_t client, bytes_t id, reason_t reason,
-                          const char *text)
+void reply_send_refusal_for (coordinator_t *self, bytes_t client, bytes_t id, reason_t reason,
+                             const char *text)
 {
-    return s_refuse (self, client, id, reason_status (reason), reason, NULL, text);
+    s_refuse (self, client, id, reason_status (reason), reason, NULL, text);
 }
 
 bytes_t reply_node_name (const coordinator_t *self, uint64_t node)

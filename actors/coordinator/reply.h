@@ -8,21 +8,27 @@
 #include "core/region.h"
 
 /*  Sends the operation's client a status other than `ok` and `not_found`, with a sentence for
- *  people. For a time-out and for `unknown`, the reply has `acks`. Returns STEP_DONE, which a
- *  caller ignores if it has still to repair or to replicate. */
-step_t reply_failure (coordinator_t *self, operation_t *operation, status_t status,
-                      const char *format, ...) __attribute__ ((format (printf, 4, 5)));
+ *  people. For a time-out and for `unknown`, the reply has `acks`. */
+void reply_send_failure (coordinator_t *self, operation_t *operation, status_t status,
+                         const char *format, ...) __attribute__ ((format (printf, 4, 5)));
 
-/*  Works like reply_failure, for a request that never became an operation. `id` is RAW and may be
+/*  Works like reply_send_failure, for a request that never became an operation. `id` is RAW and may be
  *  empty. */
-step_t reply_refusal (coordinator_t *self, bytes_t client, bytes_t id, status_t status,
-                      const char *format, ...) __attribute__ ((format (printf, 5, 6)));
+void reply_send_refusal (coordinator_t *self, bytes_t client, bytes_t id, status_t status,
+                         const char *format, ...) __attribute__ ((format (printf, 5, 6)));
 
-/*  These work like reply_failure and reply_refusal, with a reason and its status. */
-step_t reply_failure_for (coordinator_t *self, operation_t *operation, reason_t reason,
-                          const char *format, ...) __attribute__ ((format (printf, 4, 5)));
-step_t reply_refusal_for (coordinator_t *self, bytes_t client, bytes_t id, reason_t reason,
-                          const char *text);
+/*  These work like the two functions above, with a reason and its status. */
+void reply_send_failure_for (coordinator_t *self, operation_t *operation, reason_t reason,
+                             const char *format, ...) __attribute__ ((format (printf, 4, 5)));
+void reply_send_refusal_for (coordinator_t *self, bytes_t client, bytes_t id, reason_t reason,
+                             const char *text);
+
+/*  These send the same replies and give STEP_DONE, for a caller that has nothing left to repair or
+ *  to replicate. */
+#define reply_failure(...) (reply_send_failure (__VA_ARGS__), STEP_DONE)
+#define reply_failure_for(...) (reply_send_failure_for (__VA_ARGS__), STEP_DONE)
+#define reply_refusal(...) (reply_send_refusal (__VA_ARGS__), STEP_DONE)
+#define reply_refusal_for(...) (reply_send_refusal_for (__VA_ARGS__), STEP_DONE)
 
 /*  Sends a reply with the op's own record. REPLY fills its `status` and `id` first: REPLY (self,
  *  operation, got, &reply, STATUS_OK). */

@@ -156,8 +156,8 @@ step_t leases_advance (coordinator_t *self, operation_t *operation)
         s_pass_on (self, operation);
     }
     if (turn->step == TURN_ASK && self->stopping)
-        reply_failure_for (self, operation, REASON_ASK_ANOTHER,
-                           "this node is stopping; ask another one");
+        reply_send_failure_for (self, operation, REASON_ASK_ANOTHER,
+                                "this node is stopping; ask another one");
     else if (turn->step == TURN_ASK)
         operation_wake (operation, self->now_us + ASK_US);
     else {

@@ -182,11 +182,12 @@ void stalls_check (coordinator_t *self, operation_t *operation)
     const char *why = stall == STALL_STORE ? "this node's store does not answer"
                                            : "this node hears no other node";
     if (operation->paxos->proposed || operation_is_minted (operation))
-        reply_failure (self, operation, STATUS_UNKNOWN,
-                       "%s; the write may still take effect; send it again with the same put_id "
-                       "and tag, and with `again`",
-                       why);
+        reply_send_failure (
+            self, operation, STATUS_UNKNOWN,
+            "%s; the write may still take effect; send it again with the same put_id "
+            "and tag, and with `again`",
+            why);
     else
-        reply_failure_for (self, operation, REASON_ASK_ANOTHER,
-                           "%s; nothing was written; ask another one", why);
+        reply_send_failure_for (self, operation, REASON_ASK_ANOTHER,
+                                "%s; nothing was written; ask another one", why);
 }

@@ -24,11 +24,11 @@ step_t forward_begin (coordinator_t *self, operation_t *operation, bytes_t name)
             (node == 0 || members[i].reachable))
             node = members[i].node;
     if (node == 0)
-        reply_failure_for (self, operation, REASON_NO_SUCH_MEMBER,
-                           "node: no member has this name; `status` lists them");
+        reply_send_failure_for (self, operation, REASON_NO_SUCH_MEMBER,
+                                "node: no member has this name; `status` lists them");
     else if (!ring_reachable (self->ring, node))
-        reply_failure (self, operation, STATUS_NOT_FOUND,
-                       "that member is unreachable; ask it directly");
+        reply_send_failure (self, operation, STATUS_NOT_FOUND,
+                            "that member is unreachable; ask it directly");
     else {
         operation->forward.to = node;
         self->forwarded++;
@@ -50,8 +50,8 @@ static void s_take_slow (coordinator_t *self, operation_t *operation, bytes_t fr
         permission_conceal (operation, &slow.requests);
         REPLY (self, operation, slow_reply, &slow, STATUS_OK);
     } else
-        reply_failure (self, operation, STATUS_BAD_REQUEST,
-                       "that member keeps no slow requests; upgrade it to 0.15.0");
+        reply_send_failure (self, operation, STATUS_BAD_REQUEST,
+                            "that member keeps no slow requests; upgrade it to 0.15.0");
     codec_clear (&slow_reply_schema, &slow);
 }
 
@@ -82,7 +82,7 @@ step_t forward_take (coordinator_t *self, operation_t *operation, const forwarde
 step_t forward_tick (coordinator_t *self, operation_t *operation)
 {
     if (self->now_us >= operation->deadline_us)
-        reply_failure (self, operation, STATUS_TIMEOUT,
-                       "that member did not answer in time; try again");
+        reply_send_failure (self, operation, STATUS_TIMEOUT,
+                            "that member did not answer in time; try again");
     return (step_t){.done = operation->answered};
 }

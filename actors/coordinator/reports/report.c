@@ -182,7 +182,7 @@ void report_plan (coordinator_t *self, operation_t *operation, const request_t *
     status_t status =
         plan_make (self->ring, request, &self->settings, disk, &planned, why, sizeof why);
     if (status != STATUS_OK) {
-        reply_failure (self, operation, status, "%s", why);
+        reply_send_failure (self, operation, status, "%s", why);
         return;
     }
     REPLY (self, operation, plan_reply, &planned, STATUS_OK);
