@@ -8,13 +8,13 @@
 
 /*  A message or frame on its way to a mailbox or a client. It owns all that it points to. */
 typedef struct {
-    message_t *message; /* between roles of one node */
-    bytes_t frame;      /* between nodes; of a client's request; of a reply */
-    bytes_t client;     /* request and reply: the connection */
-    role_id_t role;     /* the mailbox that it is for */
-    size_t sender;      /* node that sent the frame */
-    uint64_t sent_us;   /* when it did */
-    uint32_t asked;     /* request: the unanswered ones of its connection */
+    message_t *message; /* a message between two roles of one node, or NULL */
+    bytes_t frame;      /* a frame between nodes, a client's request, or the reply to a client */
+    bytes_t client;     /* the connection of a client's request or reply */
+    role_id_t role;     /* the role to whose mailbox the letter goes */
+    size_t sender;      /* the node that has sent the frame */
+    uint64_t sent_us;   /* when the node sent the frame */
+    uint32_t asked; /* the number of unanswered requests on the connection of a client's request */
 } letter_t;
 
 letter_t *letter_new (role_id_t role);

@@ -12,32 +12,34 @@ typedef struct {
     op_t op;
     uint32_t client;
     uint32_t key;
-    uint8_t field;   /* that a get reads; 0: the key's own value */
+    uint8_t field;   /* the field that a get reads, or 0 for the key's own value */
     bool fields;     /* the get reads all fields */
     bool times;      /* the get asks for the values' times */
     bool newest;     /* the get asks only for the newest value */
-    uint32_t change; /* of put and delete */
-    uint8_t r;       /* 0: the default */
+    uint32_t change; /* the history's number of a put or a delete, or NO_CHANGE */
+    uint8_t r;       /* the read quorum, or 0 for the default */
     bool strict;
     bool explain;
-    uint32_t timeout_ms;      /* 0: the default */
-    const knowledge_t *floor; /* NULL: none */
-    uint32_t partition;       /* of keys */
-    bytes_t after;            /* of keys */
-    uint32_t limit;           /* of keys; 0: the default */
-    const char *seed;         /* of join */
-    bool merge;               /* of join: even from a cluster that holds data */
-    const char *member;       /* of remove: its name */
-    bool replicated;          /* of remove: refuse if data would be lost */
-    uint8_t n;                /* of replicas */
-    const char *work;         /* of background */
-    bool pause;               /* of background; false: resume the work */
-    uint32_t add;             /* its number in counter_clients_t, plus one; 0: none */
-    int64_t amount;           /* of add */
-    bytes_t ticket;           /* of add */
-    uint32_t own_write;       /* its number in shop_key_t, plus one; 0: none */
-    const request_t *rest;    /* the fields of such a write, or the `only` of a get */
-    int mistake;              /* mistake_t of random_clients.c; 0: none */
+    uint32_t timeout_ms;      /* the request's time-out, or 0 for the default */
+    const knowledge_t *floor; /* the context that a get has as its floor, or NULL */
+    uint32_t partition;       /* the partition that OP_KEYS lists */
+    bytes_t after;            /* OP_KEYS lists the keys after this one. */
+    uint32_t limit;           /* the most keys that OP_KEYS lists, or 0 for the default */
+    const char *seed;         /* the seed that OP_JOIN names */
+    bool merge;               /* OP_JOIN may leave a cluster that holds data. */
+    const char *member;       /* the name of the member that OP_REMOVE or OP_STATUS is about */
+    bool replicated;          /* OP_REMOVE is refused if data would be lost. */
+    uint8_t n;                /* the number of replicas that OP_REPLICAS asks for */
+    const char *work;         /* the kind of work that OP_BACKGROUND names */
+    bool pause;               /* OP_BACKGROUND pauses the work, and does not resume it. */
+    uint32_t add;             /* the main clients' own number of an add, plus one, or 0 */
+    int64_t amount;           /* the amount of an OP_ADD */
+    bytes_t ticket;           /* the ticket of an OP_ADD, or no bytes */
+    /* The main clients' own number of a write that is not in the history, plus one, or 0. */
+    uint32_t own_write;
+    /* Further fields of the request, such as those of an `own_write`, or NULL. */
+    const request_t *rest;
+    int mistake; /* a deliberate mistake_t of random_clients.c, or 0 */
 } request_spec_t;
 
 /*  Sends the request to the node. Returns the number of the attempt. */

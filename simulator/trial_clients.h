@@ -17,7 +17,7 @@ typedef struct {
     uint64_t count;
     uint64_t outcomes[STATUS_COUNT]; /* STATUS_NO_NODE: no node was running, or none replied */
     uint64_t conflicts;              /* reads that showed more than one value */
-    histogram_t latency;             /* of all operations, in virtual time */
+    histogram_t latency;             /* the latencies of all operations, in virtual time */
 } experience_t;
 
 typedef struct operation operation_t;
@@ -25,7 +25,7 @@ typedef struct operation operation_t;
 typedef struct {
     operation_t *operations; /* one for each client */
     uint32_t filled;         /* keys whose first write has been assigned to a client */
-    phase_t phase;           /* of this moment */
+    phase_t phase;           /* the phase that the trial is in now */
     bool closing;            /* clients begin no new operation */
     experience_t reads[PHASE_COUNT];
     experience_t writes[PHASE_COUNT]; /* puts, and one delete in ten */

@@ -12,15 +12,15 @@
 /*  One add, with all its tries. */
 typedef struct {
     uint32_t key;
-    uint32_t place;     /* of its digit */
-    uint32_t sent;      /* tries */
+    uint32_t place;     /* the base-4 digit of the count that this add has */
+    uint32_t sent;      /* the number of tries */
     uint32_t refused;   /* tries that the node refused without counting */
-    uint32_t lost;      /* disks with it that were lost since its owners were equal */
+    uint32_t lost;      /* the disks that have lost the add since its key's owners were equal */
     uint8_t unnoticed;  /* A node with such a disk may answer reads without the increment. */
     bool forfeit;       /* `lost` has reached w: it may be gone (checkers/lost_disks.h) */
     uint64_t acked_us;  /* when a node first answered `ok`; 0: never */
     uint64_t strict_us; /* when a node first answered `ok` to a strict add; 0: never */
-    locality_t scope;   /* of the first answer */
+    locality_t scope;   /* the scope of the try that was first answered `ok` */
     locality_t strict_scope;
 } added_once_t;
 

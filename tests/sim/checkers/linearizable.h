@@ -44,14 +44,14 @@ typedef struct {
     lock_kind_t kind;
     lock_view_t basis;
     uint64_t removes;    /* a part of basis.shown */
-    uint64_t sent_us;    /* the first try */
+    uint64_t sent_us;    /* when the first try was sent */
     uint64_t floor;      /* the highest revision that had been reported by the first try */
     uint64_t expires_us; /* The value lives at least until this time; 0: for ever. */
     int64_t behind_ms;   /* the largest excused errors of a node's time before `expires_us` */
     int64_t ahead_ms;
     uint64_t acked_us;
     uint64_t refused_us; /* when the last try was answered `changed` */
-    uint64_t revision;   /* of its `ok` */
+    uint64_t revision;   /* the revision in the write's `ok` */
     uint64_t ended_us;   /* when its last open try was answered */
     uint64_t shown_us;   /* when a decided get first showed its value */
     uint64_t gone_us;    /* when a decided reply first reported that value as removed */
@@ -73,7 +73,7 @@ typedef struct {
 
 typedef struct lock_history {
     lock_key_t keys[LOCK_KEYS_COUNT];
-    unsigned used; /* keys */
+    unsigned used; /* the number of keys that have been opened */
     unsigned lost; /* nodes that have lost data since all slots were ready, as bits */
 } lock_history_t;
 

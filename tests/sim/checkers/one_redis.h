@@ -43,15 +43,15 @@ typedef struct {
     bool left_proposal; /* It is a read at rest, and the key still had an open proposal after it. */
     uint32_t connection; /* differs for each connection of a client */
     uint64_t began_us, wrote_us, ended_us;
-    unsigned mints;  /* of a SET or a renewal: those that homes have taken */
-    uint64_t homes;  /* of those mints: a bit for each node */
+    unsigned mints;  /* the number of mints of a SET or a renewal that homes have taken */
+    uint64_t homes;  /* the homes that have taken a mint of the command, as bits */
     bool met_expiry; /* While it was open, a decided write has found the key expired. */
 } redis_command_t;
 
 typedef struct {
     redis_command_t commands[REDIS_COMMANDS_COUNT];
     unsigned count;
-    unsigned uses; /* as in redis_model.h */
+    unsigned uses; /* the types and features that the key's commands use, as bits (redis_model.h) */
     /* A majority of its owners may have lost a write, or a write has merged. Only what was answered
      * before this time is judged. UINT64_MAX: all is. */
     uint64_t forfeit_us;
@@ -60,10 +60,10 @@ typedef struct {
 
 typedef struct redis_history {
     redis_key_t keys[REDIS_KEYS_COUNT];
-    unsigned used;            /* keys */
+    unsigned used;            /* the number of keys that have been opened */
     uint64_t misled_first_us; /* when a node first ran with a wrong clock; 0: never */
-    uint64_t misled_us;       /* when one last did */
-    uint64_t starts;          /* of nodes, before the first key was opened */
+    uint64_t misled_us;       /* when a node last ran with a wrong clock */
+    uint64_t starts;          /* how often nodes had started before the first key was opened */
     bool all_types;           /* The clients use all types and expiry times, and some hang up. */
 } redis_history_t;
 

@@ -26,26 +26,27 @@ typedef struct {
 /*  A context, and what its client knows by it. */
 typedef struct {
     bytes_t context;      /* owned; empty: none */
-    shop_items_t shown;   /* a write with it must remove these, */
-    shop_items_t covered; /* and may remove these */
+    shop_items_t shown;   /* the items that a write with this context must remove */
+    shop_items_t covered; /* the items that a write with this context may remove */
     uint32_t past;        /* the writes whose ends it removes, because the key was over */
     uint64_t read_us;     /* when the read of these items was sent */
     uint64_t written_us;  /* when it came as the reply to a write; 0: it is that of a read */
-                          /* The rest is for checkers/one_server.h. */
-    unsigned fields;      /* that were read and compared; 0: none */
-    uint32_t mints;       /* of the key at that time */
-    bool weak;            /* The read may have missed an acknowledged write. */
-    bool over;            /* the key had an end, and showed nothing */
-    bool expired;         /* The key's expiry time had passed. */
-    bool has_fields;      /* it had fields that had not ended */
-    uint64_t ends_ms;     /* in the reply; 0: none */
+
+    /* Only one_server.h uses the fields from here on. */
+    unsigned fields;  /* the fields that were read and compared, as bits */
+    uint32_t mints;   /* how many mints the key had had when it was read */
+    bool weak;        /* The read may have missed an acknowledged write. */
+    bool over;        /* the key had an end, and showed nothing */
+    bool expired;     /* The key's expiry time had passed. */
+    bool has_fields;  /* The key had fields that had not ended. */
+    uint64_t ends_ms; /* the key's expiry time in the reply, or 0 */
 } shop_basis_t;
 
 /*  An end that a write gives to the key, or to its values. */
 typedef struct {
-    uint64_t ttl_ms;  /* as asked for; 0: there is none; SHOP_NEVER: `persist` */
-    uint64_t at_ms;   /* the earliest that a mint had; 0: none yet */
-    uint64_t last_ms; /* the latest */
+    uint64_t ttl_ms;  /* the ttl that the write asks for, 0 for none, or SHOP_NEVER for `persist` */
+    uint64_t at_ms;   /* the earliest expiry time that a mint has had, or 0 before the first */
+    uint64_t last_ms; /* the latest expiry time that a mint has had */
     /* A renewal that replaces this expiry time was acknowledged then, or never if this is 0. With
      * SHOP_AT_REST the renewal was not strict, so only a read at rest must see it. */
     uint64_t renewed_us;
@@ -57,8 +58,10 @@ typedef struct {
 /*  A write, with all its tries. No field has both a put and an add. */
 typedef struct {
     op_t op;
-    uint8_t id[LIMIT_PUT_ID_BYTES]; /* its put_id and its values: the key's number, and its own */
-    unsigned puts, adds, deletes;   /* sets of fields; SHOP_ALL deletes the key */
+    /* The write's put_id, which is also its value. It has the key's number, and then the
+     * write's. */
+    uint8_t id[LIMIT_PUT_ID_BYTES];
+    unsigned puts, adds, deletes; /* sets of fields; SHOP_ALL deletes the key */
     shop_end_t key_end, value_end;
     bool keep_ttl;
     bool replace;         /* checkers/blind_writes.h adds to the `basis` of such a write. */
@@ -70,37 +73,38 @@ typedef struct {
     shop_basis_t basis;
     last_ok_t ok;
     uint32_t sent, refused; /* tries; those that were refused without an effect */
-    uint32_t mints;         /* that changed a store; with more than one it may have twins */
-    uint32_t outdates;      /* the writes whose `key_end` its mint has replaced, as bits */
-    uint64_t sent_us;       /* of the first try */
-    uint64_t tried_us;      /* of the last one */
-    uint64_t acked_us;      /* 0: never */
-    uint64_t done_us;       /* when the client got an `ok`, after which it sends no further try */
-    bool forfeit;           /* w disks of its key were lost since (checkers/lost_disks.h) */
+    /* The number of mints that changed a store. With more than one, the write may have twins. */
+    uint32_t mints;
+    uint32_t outdates; /* the writes whose `key_end` its mint has replaced, as bits */
+    uint64_t sent_us;  /* when the first try was sent */
+    uint64_t tried_us; /* when the last try was sent */
+    uint64_t acked_us; /* when a node first answered `ok`, or 0 */
+    uint64_t done_us;  /* when the client got an `ok`, after which it sends no further try */
+    bool forfeit;      /* w disks of its key were lost since (checkers/lost_disks.h) */
 } shop_write_t;
 
 /*  The key on one server (checkers/one_server.h). */
 typedef struct {
     bool left;                /* the history has more than one legal outcome */
-    const shop_write_t *last; /* that was applied; NULL: none */
-    bool anew;                /* that write began a new key */
-    shop_items_t items;       /* also those that have ended */
-    uint64_t end_ms;          /* of the key */
+    const shop_write_t *last; /* the write that was applied last, or NULL */
+    bool anew;                /* The write that was applied last began a new key. */
+    shop_items_t items;       /* the key's items, also those that have ended */
+    uint64_t end_ms;          /* the key's expiry time */
     uint64_t began_ms;        /* when the previous lifetime expired; a slow clock still shows it */
-    uint64_t ends_ms[NAMES_FIELDS][SHOP_WRITES_MAX]; /* of each item by itself */
+    uint64_t ends_ms[NAMES_FIELDS][SHOP_WRITES_MAX]; /* each item's own expiry time */
 } shop_server_t;
 
 typedef struct shop_key {
     shop_write_t writes[SHOP_WRITES_MAX];
     uint32_t count;
-    uint32_t mints;                       /* of all writes */
+    uint32_t mints;                       /* the number of mints of all the key's writes */
     shop_basis_t bases[SHOP_BASES_COUNT]; /* the newest first */
     shop_server_t server;
     uint32_t lost;       /* disks with it that were lost since its owners were equal */
     uint64_t unsure_us;  /* until then an owner may have answered from an older folder */
     uint8_t unnoticed;   /* the LOSS_ bits of the last loss that has set `unsure_us` */
     uint64_t watched_us; /* the last look of checkers/shop_space.h */
-    uint64_t planned_us; /* when that first found the plan of a fold; 0: never */
+    uint64_t planned_us; /* when checkers/shop_space.h first found the plan of a fold, or 0 */
 } shop_key_t;
 
 typedef struct {

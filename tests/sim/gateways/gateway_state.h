@@ -21,7 +21,7 @@
 typedef struct {
     uint32_t client;
     uint32_t serial; /* counts the client's commands at this process, from 1 */
-    bytes_t reply;   /* in RESP2; borrowed */
+    bytes_t reply;   /* the reply in RESP2; borrowed */
     /* If false, a write is under way, and the command gets `reply` after its `ok`. For an EXEC,
      * that reply lacks the length of the array. */
     bool ends;
@@ -40,25 +40,28 @@ typedef struct {
     uint32_t index;
     const struct node
         *site;            /* The gateway shares this node's place in the network, and its cuts. */
-    const char *options;  /* of `cartwheel redis`, with blanks between the words */
+    const char *options;  /* the options of `cartwheel redis`, with blanks between the words */
     uint64_t value_bytes; /* limits/value of the nodes */
     gateway_listener_fn *listener;
-    struct gateway_process *process; /* of the program */
+    struct gateway_process *process; /* the state that the gateway_program_t keeps */
     uint64_t life;                   /* differs for each process of a run */
     uint64_t ahead_us;               /* the offset of its clock from `now_us` */
     rng_t rng;                       /* all randomness of its process */
     bool ends;                       /* It is being killed, so nothing leaves it. */
-    uint64_t alarm_us;               /* of its next pass without an event */
+    uint64_t alarm_us;               /* when the next pass is due if no event comes */
     uint64_t paused_until_us;
     uint32_t given; /* a bit for each given node; 0: they are drawn at each start */
+    /* The clusters that the gateway has asked, for right_cluster.c. */
     struct {
-        uint64_t cluster, name; /* of its last request for a key; the name is a hash */
-        uint64_t stranger;      /* another cluster that it has asked at a given address */
-        uint64_t stranger_us;   /* when it first did */
-        uint64_t alive_us;      /* when a node of `cluster` last ran */
-        bool split;             /* Its addresses have led to two clusters before that request. */
-        uint64_t avoided[GATEWAY_AVOIDED_COUNT]; /* clusters that it has left or skipped, or 0 */
-    } served;                                    /* for checkers/right_cluster.c */
+        uint64_t cluster;     /* the cluster that got the gateway's last request for a key */
+        uint64_t name;        /* the hash of the name of `cluster` */
+        uint64_t stranger;    /* another cluster that the gateway has asked at a given address */
+        uint64_t stranger_us; /* when the gateway first asked `stranger` */
+        uint64_t alive_us;    /* when a node of `cluster` last ran */
+        bool split; /* The gateway's addresses had led to two clusters before its last request. */
+        /* The clusters that the gateway has left or skipped. A free place has 0. */
+        uint64_t avoided[GATEWAY_AVOIDED_COUNT];
+    } served;
     LIST_HEAD (, gateway_link) links;
 } sim_gateway_t;
 
@@ -69,8 +72,8 @@ typedef struct gateways {
     uint64_t serial; /* the last number that a process or a connection was given */
     sim_gateway_t items[GATEWAYS_MAX_COUNT];
     uint32_t count; /* the number of gateways that run */
-    bytes_t reply;  /* of gateways_ask; owned */
-    bool counted;   /* That command counts in merged_commands. */
+    bytes_t reply;  /* the last reply to gateways_ask; owned */
+    bool counted;   /* The last command of gateways_ask counts in merged_commands. */
 } gateways_t;
 
 typedef struct gateway_program {

@@ -29,8 +29,8 @@ typedef struct {
     rng_t rng;
     uint32_t sent;
     uint32_t answered;
-    uint32_t first;                  /* The replies to requests from this number on ... */
-    uint32_t statuses[STATUS_COUNT]; /* ... are counted here. */
+    uint32_t first; /* Only the replies to requests from this number on are counted. */
+    uint32_t statuses[STATUS_COUNT]; /* how many of the counted replies had each status */
     uint32_t first_node;             /* Clients ask no node before this one. */
     bool closed;                     /* Each reply is followed by a new request. */
     uint32_t workers;                /* A get follows each reply while fewer requests are open. */

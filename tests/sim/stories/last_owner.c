@@ -25,7 +25,7 @@ enum { MISSED_KEY, MISSED_EXPIRY, MISSED_RENEWAL, MISSED_DELETE, MISSED_COUNT };
 typedef struct {
     rng_t rng;
     node_t *owners[3], *fallbacks[2]; /* The first owner is the last one. */
-    uint32_t keys;                    /* that were used */
+    uint32_t keys;                    /* the number of keys that were used */
     bool relaxes;                     /* the strings that the last owner takes for absent */
     char command[COMMAND_BYTES];      /* the last one */
     bytes_t reply;                    /* to it */

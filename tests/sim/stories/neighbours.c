@@ -29,7 +29,7 @@ enum { SHARED, OTHER, GATEWAYS_COUNT };
 
 typedef struct {
     const char *name;
-    uint32_t bytes; /* of a value; 0: the CPU is short, and not a link */
+    uint32_t bytes; /* the size of a value, or 0 if the CPU is short, and not a link */
     bool writes;
 } greed_t;
 
@@ -51,7 +51,7 @@ typedef struct {
     const greed_t *greed;
     bool http;
     bool measures;   /* A request follows each reply. */
-    visit_t *visits; /* by their numbers */
+    visit_t *visits; /* the requests, by their numbers */
     uint32_t sent, open, served;
     uint32_t first; /* The shop's requests count from this number on. */
     uint32_t shop_ended, shop_served;

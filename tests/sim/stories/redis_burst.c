@@ -28,10 +28,10 @@
 typedef struct {
     rng_t rng;
     uint32_t keys;    /* Each command but those of buyers has a new key. */
-    uint32_t workers; /* Those with a lower number go on after a reply. */
-    uint32_t open;    /* commands */
+    uint32_t workers; /* The clients with a lower number than this go on after a reply. */
+    uint32_t open;    /* the number of commands without a reply */
     uint32_t served, failed;
-    uint32_t visitors;    /* the number of the next one */
+    uint32_t visitors;    /* the number that the next visitor gets */
     uint32_t first_light; /* The visitors from this number on are the light load. */
     uint32_t light_served;
     bool sold[ARTICLES_COUNT][NUMBERS_COUNT];

@@ -47,13 +47,14 @@ typedef struct {
     size_t size; /* an index of s_sizes */
     bool pool;
     bytes_t value;
-    uint64_t *sent_us; /* by the number of the write, which is also its key and its client */
+    /* When each write was sent. A write's number is also its key and its client. */
+    uint64_t *sent_us;
     uint32_t sent, open;
     uint32_t workers; /* A write follows each success while fewer are open. */
     bool patient;     /* Native writes have the longest time-out. */
     uint32_t first;   /* The replies to writes from this number on are counted. */
     uint32_t served, failed;
-    uint64_t waited_us; /* by the served ones together */
+    uint64_t waited_us; /* the time that the served writes have waited, in all */
 } scarcity_t;
 
 static const workload_t s_workload;

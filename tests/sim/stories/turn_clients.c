@@ -29,19 +29,19 @@ typedef enum { RESTS, ASKS, READS, WRITES } activity_t;
 
 typedef struct {
     activity_t activity;
-    uint8_t serial; /* of the request whose reply it awaits */
+    uint8_t serial; /* the number of the request whose reply the gateway awaits */
     size_t node;
     uint64_t lease_id;
     bool holds;
     uint64_t due_us; /* the end of its rest, or the next renewal */
-    uint64_t number; /* that it has read */
+    uint64_t number; /* the number that the gateway has read */
 } gateway_t;
 
 typedef struct {
     rng_t rng;
     gateway_t items[GATEWAYS_COUNT];
     uint64_t lease_ids;
-    uint8_t sold[1u << 16]; /* by number */
+    uint8_t sold[1u << 16]; /* how many increments have read each number */
     bool rough;             /* Nodes freeze, and the first gateway takes no turns. */
     bool ends;
 } turn_clients_t;

@@ -13,8 +13,8 @@
 #define ADDS_MAX_COUNT 26u /* More adds to one key would exceed the limit of a count. */
 
 typedef struct {
-    uint32_t add;   /* its number; NO_CHANGE: the client reads */
-    bytes_t ticket; /* owned; empty: none */
+    uint32_t add;   /* the number of the client's present add, or NO_CHANGE while it reads */
+    bytes_t ticket; /* the ticket of the present add, owned, or no bytes */
     bool asks;      /* the request only asks for a ticket */
     bool blind;     /* the add has no ticket, so it cannot be repeated */
     bool doubtful;  /* some try may have been counted */

@@ -35,7 +35,7 @@ typedef struct {
     uint64_t generation; /* An action of an earlier generation is ignored. */
     bool busy;           /* `call` is its present request. */
     size_t call;
-    bytes_t context; /* of the last reply that has succeeded; owned */
+    bytes_t context; /* the context of the last reply that has succeeded; owned */
 } lock_client_t;
 
 typedef struct {
@@ -44,7 +44,7 @@ typedef struct {
     lock_call_t *calls;
     size_t calls_count;
     uint64_t burst_us; /* The clients that rest begin again together, at this time. */
-    unsigned key;      /* They then race for this key. */
+    unsigned key;      /* the key for which the clients race from `burst_us` on */
 } lock_clients_t;
 
 static lock_clients_t *s_self (const sim_t *sim)

@@ -35,7 +35,7 @@
 typedef struct open_command {
     redis_command_t *command;
     unsigned key;
-    uint32_t serial;  /* as in gateway_news_t; for a MULTI, that of its EXEC */
+    uint32_t serial;  /* the command's `serial` in gateway_news_t; a MULTI has that of its EXEC */
     bool alone;       /* It is in no pipeline. */
     uint64_t left_us; /* when its client hung up; 0: it waits */
     TAILQ_ENTRY (open_command) link;
@@ -44,10 +44,12 @@ typedef struct open_command {
 typedef struct {
     uint64_t generation; /* An action or a node's reply of an earlier generation is ignored. */
     unsigned key, left;
-    redis_command_t *native; /* It waits for a node's reply to this one; NULL: it does not. */
-    uint32_t connection;     /* its number at the gateway; modulo the clients, its index */
-    uint32_t sent;           /* commands on that connection */
-    unsigned awaited;        /* replies on that connection */
+    redis_command_t *native; /* the command for which the client awaits a node's reply, or NULL */
+    /* The client's number at the gateway. Modulo the number of clients, it is the client's
+     * index. */
+    uint32_t connection;
+    uint32_t sent;    /* the number of commands sent on the present connection */
+    unsigned awaited; /* the number of replies awaited on the present connection */
     TAILQ_HEAD (open_commands, open_command)
     open; /* also those of the connections that it has closed */
 } redis_client_t;
@@ -56,7 +58,7 @@ typedef struct {
     rng_t rng;
     redis_client_t items[REDIS_CLIENTS_COUNT];
     uint64_t burst_us; /* The clients that rest begin again together, at this time. */
-    unsigned key;      /* They then race for this key. */
+    unsigned key;      /* the key for which the clients race from `burst_us` on */
     bool merges;       /* The gateways may merge. */
     bool relaxed;      /* The tally is a key of --sessions, so all its writes merge. */
 } redis_clients_t;

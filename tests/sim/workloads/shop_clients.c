@@ -29,18 +29,18 @@ typedef enum {
 } stage_t;
 
 typedef struct {
-    uint32_t own; /* its key */
-    uint32_t key; /* of the operation */
+    uint32_t own; /* the key that only this client uses */
+    uint32_t key; /* the key of the present operation */
     stage_t stage;
-    shop_write_t draft;  /* until it is sent */
-    shop_write_t *write; /* then: in the history */
-    bytes_t ticket;      /* owned; empty: none */
+    shop_write_t draft;  /* the present write, until it is sent */
+    shop_write_t *write; /* the present write in the history, once it is sent */
+    bytes_t ticket;      /* the ticket of the present write, owned, or no bytes */
 } shopper_t;
 
 typedef struct {
-    shopper_t *items; /* by client */
+    shopper_t *items; /* one for each client */
     uint32_t common[COMMON_COUNT];
-    uint32_t used; /* keys */
+    uint32_t used; /* the number of keys that have been taken */
 } shop_clients_t;
 
 static shop_clients_t *s_self (const sim_t *sim)
