@@ -1,5 +1,5 @@
 /*  restore.h - the op `restore`: writes back a key's exported state with its versions
- *  (docs/reference/protocol.md, The export file).
+ *  (docs/operate/backups.md, The merge rules of an import).
  *
  *  A put makes a new version. A restored state is merged instead, as between replicas. So newer
  *  values stay, and a key that was deleted since stays deleted. The operation is a put whose

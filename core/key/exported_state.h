@@ -1,7 +1,7 @@
 /*  exported_state.h - the state of a key as exports and backups store it.
  *
  *  A restore needs no ballots, and no bytes of damaged records, so both are left out. The record of
- *  an export (protocol.md, The export file) has the values apart from the data of their versions.
+ *  an export (backup-formats.md) has the values apart from the data of their versions.
  */
 #ifndef CARTWHEEL_EXPORTED_STATE_H
 #define CARTWHEEL_EXPORTED_STATE_H

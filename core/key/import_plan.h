@@ -1,5 +1,5 @@
 /*  import_plan.h - compares a key of an export with the cluster's state, and decides what to send.
- *  docs/reference/protocol.md, The export file, has the rules.
+ *  docs/operate/backups.md, The merge rules of an import, has the rules.
  *
  *  The two states are merged as replicas merge them. The merge may drop a value or count of the
  *  file. That one gets a new version with `revive`, and in any case if both sides hold it.

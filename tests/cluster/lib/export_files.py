@@ -1,4 +1,4 @@
-"""export_files.py - reads and writes export files by hand (docs/reference/protocol.md, The export file)."""
+"""export_files.py - reads and writes export files by hand (docs/internals/backup-formats.md)."""
 import msgpack
 import xxhash
 
@@ -16,7 +16,7 @@ def archive(path):
 
 
 def write_export(path, *records):
-    """A file as docs/reference/protocol.md describes it, with these records between the first and the last."""
+    """A file as docs/internals/backup-formats.md describes it, with these records between the first and the last."""
     checksum = 0
     with open(path, "wb") as file:
         for record in ({"version": 1, "cluster": "test", "time": 1}, *records, {"keys": len(records)}):
@@ -34,7 +34,7 @@ def record(key, *versions):
 
 
 def read_export(path):
-    """As docs/reference/protocol.md says that it can be read: {key: sorted values}."""
+    """As docs/internals/backup-formats.md says that it can be read: {key: sorted values}."""
     with open(path, "rb") as file:
         items = msgpack.Unpacker(file)
         records = [msgpack.unpackb(record) for record, checksum in zip(items, items)]

@@ -1,4 +1,4 @@
-/*  import_case.h - runs tables of imports, whose results protocol.md (The export file) gives. */
+/*  import_case.h - runs tables of imports, whose results backups.md (The merge rules) gives. */
 #ifndef CARTWHEEL_TESTS_IMPORT_CASE_H
 #define CARTWHEEL_TESTS_IMPORT_CASE_H
 

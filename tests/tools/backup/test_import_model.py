@@ -2,7 +2,7 @@
 # tier: release
 # queue: patient
 # sanitized: yes
-"""test_import_model.py - imports compared with a model of docs/operate/backups.md and docs/reference/protocol.md (The export file).
+"""test_import_model.py - imports compared with a model of docs/operate/backups.md.
 
 Two clusters of one node each get random histories: values, fields, counts, ends, renewals, deletes beside adds, and restarts. Each key
 has a history of its own. At random moments one of them is exported, or its folder is copied. Any of these files is imported into either
