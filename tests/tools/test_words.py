@@ -163,6 +163,8 @@ class Manual(harness.Case):
                     sources += file.read()
         with open(os.path.join(SOURCE, "docs/reference/log-messages.md"), encoding="utf-8") as file:
             table = file.read()
+        # A line whose own advice is complete stands only in the list of advice.
+        table += Path(SOURCE, "tests/cluster/advice.md").read_text(encoding="utf-8").partition("\n## The log\n")[2]
         phrases = [cell for cell in re.findall(r"^\| (.*?) \|", table, re.MULTILINE) if cell not in ("it says", "---")]
         rows = [re.compile(".*".join(map(re.escape, phrase.strip(". ").split("...")))) for phrase in phrases]
         self.assertGreater(len(rows), 30)
@@ -170,7 +172,7 @@ class Manual(harness.Case):
             said = "".join(text[1:-1] for text in re.findall(TEXT, arguments))
             calm = function in ("effects_log", "node_log") and not re.search("LEVEL_(WARNING|ERROR)", arguments)
             if not calm and len(re.findall("[a-z]{3,}", said)) > 2:
-                self.assertTrue(any(row.search(said) for row in rows), "the manual does not have: " + said)
+                self.assertTrue(any(row.search(said) for row in rows), "neither log-messages.md nor advice.md has: " + said)
         joined = re.sub(r'"\s*"', "", sources)
         for row in rows:
             self.assertTrue(row.search(joined), "nothing says: " + row.pattern)
