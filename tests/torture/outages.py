@@ -13,7 +13,7 @@ from history import OUTAGE, Mark
 
 PAUSE_SECONDS = 0.1
 SILENT_SECONDS = 0.5  # docs/reference/failover.md, Frozen nodes
-MEMORY_SECONDS = 1  # docs/redis/redis.md, Without a majority
+MEMORY_SECONDS = 1  # docs/reference/edge-cases.md, Quorums and merges
 
 
 class Outages:
