@@ -6,7 +6,7 @@
  *
  *  A raise of node/shards that has filled the disk must be reversible. So the shards that stay
  *  divide the free space among themselves. While another one leaves, they also copy into the free
- *  pages of their files, and nearly down to the reserve.
+ *  pages of their files, and nearly down to the reserve: while each has 68 MB free.
  */
 #ifndef CARTWHEEL_DISK_SPACE_H
 #define CARTWHEEL_DISK_SPACE_H

@@ -8,6 +8,9 @@
  *  of a node that stutters. These *samples* go at random times, one at a time: about one a second,
  *  and ten after a sign of trouble. One that this member sends late counts as late too. The failure
  *  detector sees none of them.
+ *
+ *  A sample is late after 100 ms, plus the usual round trip if it goes to another zone. A member
+ *  stops counting as slow about 10 s after its last late sample.
  */
 #ifndef CARTWHEEL_LATENCY_SAMPLER_H
 #define CARTWHEEL_LATENCY_SAMPLER_H

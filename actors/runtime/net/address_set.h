@@ -2,6 +2,9 @@
  *
  *  A socket that binds one of them binds the others too, with the same port. A container in several
  *  networks needs that: a wildcard would also bind its public addresses.
+ *
+ *  A running node survives the loss of an address. It goes on serving at its other addresses, and
+ *  at the lost one when that returns.
  */
 #ifndef CARTWHEEL_ADDRESS_SET_H
 #define CARTWHEEL_ADDRESS_SET_H
