@@ -191,7 +191,7 @@ static informant_state_t s_read_owners (coordinator_t *self, operation_t *operat
 typedef struct {
     uint32_t id;
     quorum_rule_t rule;
-    unsigned answered; /* its slots that are in the request's quorum */
+    unsigned answered; /* A bit for each slot of the region that is in the request's quorum. */
 } searched_region_t;
 
 /*  Returns the region's slots whose owners have answered, in the quorum or as informants. */

@@ -40,7 +40,8 @@ typedef struct {
 struct disputes {
     dispute_t *items;
     size_t count, decided, asked;
-    hearing_t hearings[WINDOW_MAX]; /* by the item's number, modulo WINDOW_MAX */
+    /* The open hearings, indexed by the item's number modulo WINDOW_MAX. */
+    hearing_t hearings[WINDOW_MAX];
     uint64_t began_us;
     size_t largest_bytes;
     uint32_t edition;

@@ -15,11 +15,12 @@ typedef struct coordinator coordinator_t;
 typedef step_t (handler_step_fn) (coordinator_t *self, operation_t *operation);
 
 struct handler {
-    handler_step_fn *begin; /* The node is ready for the operation (waiting.h). */
-    handler_step_fn *tick;  /* The operation has begun, and is due. */
+    handler_step_fn *begin; /* Is called when the node is ready for the operation (waiting.h). */
+    handler_step_fn *tick;  /* Is called when an operation that has begun is due. */
     /* Takes a message with the operation's id. NULL: the handler gets no replies this way. */
     step_t (*reply) (coordinator_t *self, operation_t *operation, message_t *message);
-    message_type_t reply_type; /* Other replies are ignored. 0: `reply` gets all of them. */
+    /* The only type of message that `reply` gets, or 0 if it gets all types. */
+    message_type_t reply_type;
 
     /* Each of these may be NULL. */
     /* Takes a change of the ring or of the peers, in place of fence_follow. */
@@ -35,12 +36,16 @@ struct handler {
     /* Frees the handler's own state. */
     void (*clear) (operation_t *operation);
 
-    const char *retry_fields; /* A client repeats these if the outcome of a write is unknown. */
-    bool needs_majority;      /* The quorum is a majority of the owners, whatever r and w are. */
-    bool only_reads;          /* It is a get that sends no vote or write before its reply. */
-    bool measures_load;       /* Its time shows the replicas' load, as it waits for no rival. */
-    bool spares_loaded;       /* It waits for a loaded owner, and a failure leaves that no hint. */
-    bool ends_at_until;       /* The replicas drop its messages after the request's `until`. */
+    /* The names of the fields that a client repeats if the outcome of a write is unknown. */
+    const char *retry_fields;
+    bool needs_majority; /* The quorum is a majority of the owners, whatever r and w are. */
+    bool only_reads;     /* The operation is a get that sends no vote or write before its reply. */
+    /* The operation waits for no rival, so its duration shows the replicas' load. */
+    bool measures_load;
+    /* The operation waits for a loaded owner, and leaves no hint for that owner if it fails. */
+    bool spares_loaded;
+    /* The replicas drop the operation's messages after the request's `until`. */
+    bool ends_at_until;
 };
 
 #endif

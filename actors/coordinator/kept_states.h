@@ -26,34 +26,41 @@
 
 /*  The coordinator reuses these facts about the whole key until a version expires. */
 typedef struct {
-    uint64_t from_ms, until_ms; /* The first is included, the second is not. */
-    seen_times_t seen;          /* without shares */
-    uint64_t last_ms;           /* key_expiry_last of the whole key */
-    bool counted;               /* The following members are valid. */
-    key_name_list_t prefixes;   /* owned */
+    /* The facts hold from `from_ms` on, up to but not including `until_ms`. */
+    uint64_t from_ms, until_ms;
+    /* The times that a get of the whole key puts into its context, without shares. */
+    seen_times_t seen;
+    /* When the key's last value or share stops being visible (key_expiry_last). */
+    uint64_t last_ms;
+    bool counted;             /* `prefixes` and `counts` are valid. */
+    key_name_list_t prefixes; /* The prefixes of the fields that were counted. The list is owned. */
     count_t counts[1 + LIMIT_PREFIXES_COUNT];
-    uint64_t hidden;     /* as in reader_view_t */
-    field_order_t order; /* once a get has needed it */
+    /* The latest expiry time that has hidden something from the count (reader_view_t). */
+    uint64_t hidden;
+    field_order_t order; /* The order of the fields. It is built when a get first needs it. */
 } kept_facts_t;
 
 typedef struct kept_state {
-    struct kept_state *next;          /* in its bucket */
-    struct kept_state *older, *newer; /* by their last use */
+    struct kept_state *next;          /* The next state in the same bucket. */
+    struct kept_state *older, *newer; /* The state's neighbours in the order of last use. */
     bytes_t key, state;
     uint64_t key_hash, digest;
     uint64_t used_us, busy_until_us;
-    uint64_t bytes, index_bytes; /* what it is charged; what its index adds to that */
-    unsigned trust;              /* Gets ask for digests until they have found so many changes. */
-    bool indexed;                /* The following members are valid. */
+    /* The bytes that the state is charged, and the bytes that its index adds to the charge. */
+    uint64_t bytes, index_bytes;
+    /* How many more changes of the key gets may find before they stop asking for digests. */
+    unsigned trust;
+    bool indexed; /* `object`, `map`, `facts` and `shares` are valid. */
     object_t object;
     field_map_t map;
     kept_facts_t facts;
-    bytes_t shares; /* counter_mark_carry of the whole key, once a get has needed it */
+    /* The whole key's encoded shares and marks (counter_mark_carry), once a get has needed them. */
+    bytes_t shares;
 } kept_state_t;
 
 typedef struct {
     uint64_t bytes, max_bytes;
-    size_t min_bytes; /* of a state */
+    size_t min_bytes; /* A state that is smaller than this is not kept. */
     kept_state_t *oldest, *newest;
     kept_state_t *buckets[KEPT_STATES_BUCKETS_COUNT];
 } kept_states_t;

@@ -20,7 +20,7 @@
 
 /*  A region's part of a quorum that needs several. */
 typedef struct {
-    uint16_t slots; /* a bit for each */
+    uint16_t slots; /* A bit for each slot that belongs to this part. */
     uint8_t need;
 } quorum_part_t;
 
@@ -28,10 +28,11 @@ typedef struct {
     uint32_t partition;
     unsigned ignored; /* a bit for each slot that is not asked: it does not serve, or is remote */
     unsigned remote;  /* a bit for each slot that serves outside the local region */
-    unsigned first;   /* the needed slots of `remote` that are opening as their region's first */
-    bool by_machine;  /* Of the local attempts, those on one machine count once. */
+    /* A bit for each needed slot of `remote` that is opening as its region's first. */
+    unsigned first;
+    bool by_machine; /* Local attempts that are on one machine count once. */
     size_t count;
-    size_t parts_count; /* 0: the local region alone counts */
+    size_t parts_count; /* The number of `parts`, or 0 if the local region alone counts. */
     attempt_state_t items[LIMIT_ATTEMPTS_COUNT];
     quorum_part_t parts[LIMIT_N];
 } quorum_t;
@@ -41,8 +42,8 @@ typedef struct {
  *  `rotation` picks the first, to spread the load. Slots of unreachable nodes are DOWN, and slots
  *  that are not READY are `unready`. */
 void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64_t rotation);
-/*  Call it for each new ring. An attempt's `machine` and `unit` change when a shard joins or a node moves, and a node with
- *  the ids of two rings would count twice. */
+/*  Call it for each new ring. An attempt's `machine` and `unit` change when a shard joins or a
+ *  node moves, and a node with the ids of two rings would count twice. */
 void quorum_follow_ring (quorum_t *self, const ring_t *ring);
 
 /*  Returns true if two owners are shards of one node, and so count once. */

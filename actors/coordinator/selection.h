@@ -11,15 +11,15 @@
 
 typedef struct {
     const object_t *whole;
-    const object_t *shown; /* `whole`, or else `part` */
-    kept_state_t *kept;    /* It has the versions of `whole`; may be NULL. */
+    const object_t *shown; /* The versions that the reply shows: `whole`, or else `part`. */
+    kept_state_t *kept;    /* The kept state that has the versions of `whole`, or NULL. */
     /* Internal, and valid only if `shown` is the part: */
     object_t part;
     request_t request;
     field_map_t own_map;
     const field_map_t *map;
     field_order_t own_order;
-    field_order_t *order; /* NULL without `ranks` */
+    field_order_t *order; /* The order of the fields, or NULL if the get has no `ranks`. */
 } selection_t;
 
 /*  `time_ms` is the time of the get, at which the facts of `kept` hold. */

@@ -21,8 +21,8 @@
 #define ADMISSION_MIN 256u /* the lowest limit */
 
 typedef struct {
-    uint64_t max;         /* limits/in_flight */
-    uint64_t limit;       /* under overload */
+    uint64_t max;         /* The setting limits/in_flight. */
+    uint64_t limit;       /* The most requests that may be in progress under overload. */
     uint64_t peak;        /* the most requests in progress in this interval */
     uint64_t min_us;      /* the shortest answer time in this interval; UINT64_MAX: no answer */
     uint64_t until_us;    /* the end of the interval */

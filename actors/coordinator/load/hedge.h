@@ -12,8 +12,9 @@
 
 /*  Zeroed: nothing is known yet. */
 typedef struct {
-    uint64_t percentile; /* of the read times, in 1/256 us */
-    uint32_t owed;       /* each hedge adds 20, each read subtracts 1 */
+    uint64_t percentile; /* The 95th percentile of the read times, in 1/256 microseconds. */
+    /* The debt that limits hedges: each hedge adds 20, and each read subtracts 1. */
+    uint32_t owed;
 } hedge_t;
 
 /*  A read begins. Returns how long it should wait before it asks another owner, in us. */

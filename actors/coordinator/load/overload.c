@@ -18,10 +18,15 @@
 
 /*  The limits, of which three are percentages of a request's time-out. */
 typedef struct {
-    unsigned wait;         /* for the requests in progress */
-    unsigned wait_heavy;   /* replaces `wait` if many of those requests are the client's own */
-    unsigned delay;        /* in the queue of an owner */
-    uint64_t delay_min_us; /* It exceeds what pings.h makes of a pause. */
+    /* The limit on the wait for the requests in progress, in percent of the time-out. */
+    unsigned wait;
+    /* The limit that replaces `wait` if many of the requests in progress are the client's own. */
+    unsigned wait_heavy;
+    /* The limit on the delay in an owner's queue, in percent of the time-out. */
+    unsigned delay;
+    /* The limit on an owner's delay is at least this, which exceeds what pings.h makes of a
+     * pause. */
+    uint64_t delay_min_us;
 } shares_t;
 
 static const shares_t s_begins = {

@@ -29,20 +29,21 @@ typedef enum { SHORTAGE_NONE, SHORTAGE_CPU, SHORTAGE_DISK, SHORTAGE_LINK } short
 
 /*  It begins zeroed. */
 typedef struct {
-    uint64_t bytes;         /* of the requests in progress */
+    uint64_t bytes;         /* The bytes of the requests in progress. */
     uint64_t busy_us;       /* the recent time with much work in progress */
     uint64_t replies;       /* requests that were answered before their deadline during `busy_us` */
-    uint64_t replied_bytes; /* the bytes of `replies` */
+    uint64_t replied_bytes; /* The bytes of the requests that `replies` counts. */
     uint64_t counted_us;    /* when `busy_us` was last brought up to date */
     uint64_t busy_until_us; /* when `busy_us` last grew */
-    uint64_t slow_us;       /* Until then, few requests are much work too. */
-    uint64_t queued_us;     /* The last queue of large values counts until then. */
-    uint64_t until_us;      /* The lower limits hold until then. */
-    uint64_t wait_limit_until_us; /* The lower limits on the wait hold only until then. */
-    uint64_t refused_us;          /* the last refusal; 0: none */
-    uint64_t blamed_us;           /* the last vote */
-    shortage_t shortage;          /* the usual cause of the last queues */
-    unsigned lead;                /* the votes by which `shortage` leads the other causes */
+    uint64_t slow_us;       /* Until this time, even a few requests count as much work. */
+    uint64_t queued_us;     /* Until this time, the last queue of large values still counts. */
+    uint64_t until_us;      /* Until this time, overload lasts and the lower limits hold. */
+    /* The lower limits on a request's wait hold only until this time. */
+    uint64_t wait_limit_until_us;
+    uint64_t refused_us; /* When a request was last refused, or 0 if none was. */
+    uint64_t blamed_us;  /* When the last vote on the cause of a queue was counted. */
+    shortage_t shortage; /* the usual cause of the last queues */
+    unsigned lead;       /* the votes by which `shortage` leads the other causes */
 } overload_t;
 
 /*  Returns true if the request has to be refused. Call for each request, before it counts as

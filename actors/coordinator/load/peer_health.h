@@ -23,13 +23,16 @@ typedef enum { PEER_HEALTH_QUICK, PEER_HEALTH_FLUSH, PEER_HEALTH_KINDS } peer_he
 
 /*  This records whether requests reach a peer's store (paths.h). */
 typedef struct {
-    uint64_t nonce;         /* of the process that gossip reaches; 0: none */
-    bool awaited;           /* The process of `nonce` has not answered yet. */
-    unsigned silent_ticks;  /* since its last answer, while it is checked */
-    unsigned lost_ticks;    /* how long this node has reported the peer as missed */
-    unsigned dissent_ticks; /* how long the peer has missed a member that this node reaches */
-    uint64_t pinged_us;     /* since when a timely answer to a ping is awaited; 0: none is */
-    uint64_t slow_us;       /* when the answer to a ping was last overdue; 0: never */
+    /* The nonce of the peer's process that gossip reaches, or 0 if there is none. */
+    uint64_t nonce;
+    bool awaited; /* The process of `nonce` has not answered yet. */
+    /* The ticks since the peer's last answer, counted while the peer is checked. */
+    unsigned silent_ticks;
+    unsigned lost_ticks; /* For how many ticks this node has reported the peer as missed. */
+    /* For how many ticks the peer has missed a member that this node reaches. */
+    unsigned dissent_ticks;
+    uint64_t pinged_us; /* since when a timely answer to a ping is awaited; 0: none is */
+    uint64_t slow_us;   /* when the answer to a ping was last overdue; 0: never */
 } path_t;
 
 typedef struct {
@@ -40,50 +43,60 @@ typedef struct {
 
 /*  The messages on their way to a peer (cross_region.h). Zeroed: none. */
 typedef struct {
-    uint64_t crossed; /* bytes that have arrived or are lost */
+    uint64_t crossed; /* How many bytes of the sent states have arrived or are lost. */
     link_position_t last;
-    link_position_t watched; /* This message is timed. Once it is answered, `last` replaces it. */
-    uint64_t large;          /* the last request with a large state, until it is answered; else 0 */
+    /* The message that is being timed. Once it is answered, `last` replaces it. */
+    link_position_t watched;
+    uint64_t large; /* the last request with a large state, until it is answered; else 0 */
 } unanswered_t;
 
 /*  What pings have shown of a replica's queue (pings.h). Zeroed: nothing. */
 typedef struct {
-    uint64_t sent_us;    /* the last ping */
-    uint64_t open_us;    /* the ping that is under way; 0: none is */
+    uint64_t sent_us;    /* When the last ping was sent. */
+    uint64_t open_us;    /* When the ping that is under way was sent, or 0 if none is. */
     uint64_t waited_us;  /* how long the replica has worked on earlier messages since `open_us` */
     uint64_t delay_us;   /* `waited_us` of the last ping that was answered */
     uint64_t drained_us; /* All messages sent before this time have arrived or are lost. */
-    uint64_t held;       /* This and the next four are from the last roots_reply. */
+    /* This node's oldest request that waits at the replica, by the last roots_reply; 0 if none. */
+    uint64_t held;
+    /* How long messages have waited for their pages there, by the last roots_reply. */
     uint32_t parked_us;
+    /* How long the queue of the replica's disk takes, by the last roots_reply. */
     uint32_t flush_us;
+    /* The replica mostly commits, or has just stalled, by the last roots_reply. */
     bool disk_bound;
-    bool idle;
-    uint64_t heard_us;         /* the replica's last message */
-    uint64_t stored_us;        /* its last acknowledgement of a write */
-    uint64_t asked_us;         /* the first ping since `stored_us`; 0: none */
-    uint64_t woke_us;          /* the end of its last silence */
-    uint64_t keeper_failed_us; /* when it was last given up as the keeper of turns (leases.h) */
+    bool idle;          /* The replica mostly waits for messages, by the last roots_reply. */
+    uint64_t heard_us;  /* When the replica's last message came. */
+    uint64_t stored_us; /* When the replica last acknowledged a write. */
+    /* When the first ping since `heard_us` was sent, or 0 if none was. */
+    uint64_t asked_us;
+    uint64_t woke_us; /* When the replica's last silence ended. */
+    /* When the peer was last given up as the keeper of turns (leases.h). */
+    uint64_t keeper_failed_us;
 } pings_t;
 
 typedef struct {
     uint64_t node;
     path_t path;
     rtt_t rtt[PEER_HEALTH_KINDS];
-    /* The mean of its last few hundred acknowledgements. `rtt` follows a single group commit. */
+    /* The mean time of the peer's last few hundred acknowledgements. In contrast, `rtt` follows a
+     * single group commit. */
     double flush_us;
     unsigned flushes;      /* how many acknowledgements `flush_us` covers */
     unsigned misses;       /* time-outs in a row since the peer's last message */
     uint64_t missed_us;    /* when the last miss was counted */
-    uint64_t suspected_us; /* when gossip was last asked to check */
-    uint64_t back_us;      /* when gossip last reached it again; 0: it was never away */
-    uint64_t repaired;     /* keys repaired there since the last `repair` event */
-    uint64_t silent_us;    /* Until then, or its next answer, no bypass to it is awaited. */
+    uint64_t suspected_us; /* When gossip was last asked to check the peer. */
+    uint64_t back_us;      /* When gossip last reached the peer again, or 0 if it was never away. */
+    /* The number of keys repaired at the peer since the last `repair` event. */
+    uint64_t repaired;
+    /* No bypass to the peer is awaited until this time, or until the peer's next answer. */
+    uint64_t silent_us;
     unanswered_t link;
     pings_t pings;
 } peer_entry_t;
 
 typedef struct {
-    peer_entry_t *items; /* sorted by node */
+    peer_entry_t *items; /* The peers, sorted by node. */
     size_t count;
 } peer_health_t;
 

@@ -26,18 +26,22 @@ typedef enum { FOREGROUND_READ, FOREGROUND_WRITE, FOREGROUND_COUNT } foreground_
 /*  Latencies in logarithmic buckets, 8 to a power of two from 64 us on, so exact to an eighth.
  *  The buckets of core/histogram.h are too fine: halving `quiet` would empty most of them. */
 typedef struct {
-    uint32_t period[THROTTLE_BUCKETS]; /* of the requests in the present period */
-    uint32_t quiet[THROTTLE_BUCKETS];  /* the percentiles of quiet periods; older ones count less */
-    uint32_t seconds;                  /* of the present period */
-    bool disturbed;                    /* background work had several slices in it */
-    uint64_t last_us;                  /* the percentile of the last period; 0: it had no request */
+    /* A histogram of the waiting times of the requests in the present period. */
+    uint32_t period[THROTTLE_BUCKETS];
+    /* A histogram of the 99th percentiles of quiet periods. Older periods count less. */
+    uint32_t quiet[THROTTLE_BUCKETS];
+    uint32_t seconds; /* How long the present period has lasted. */
+    bool disturbed;   /* Background work has had several slices in the present period. */
+    /* The 99th percentile of the last period, or 0 if that period had no request. */
+    uint64_t last_us;
 } waits_t;
 
 typedef struct {
     waits_t waits[FOREGROUND_COUNT];
-    uint32_t slices;            /* while clients wait: 1 .. LIMIT_SLICES_COUNT */
+    /* The slices that background work gets while clients wait, from 1 to LIMIT_SLICES_COUNT. */
+    uint32_t slices;
     uint32_t unmeasured_s;      /* seconds since a client's waiting time was last measured */
-    uint64_t arrived;           /* requests in this second */
+    uint64_t arrived;           /* The number of requests in the present second. */
     uint8_t withheld_elsewhere; /* the most slices that another node withholds */
 } throttle_t;
 

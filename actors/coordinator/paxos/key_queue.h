@@ -10,15 +10,16 @@
 #define KEY_BUCKETS_COUNT 256u
 typedef struct {
     operation_t *first;
-    uint64_t rival_hash; /* of a key that had two writers at `rival_us` */
+    uint64_t rival_hash; /* The hash of a key that had two writers at `rival_us`. */
     uint64_t rival_us;   /* when the key of `rival_hash` had two writers */
-    uint64_t long_hash;  /* of a key that does not take the short path before `long_us` */
+    uint64_t long_hash;  /* The hash of a key that does not take the short path before `long_us`. */
     uint64_t long_us;    /* when the key of `long_hash` may take the short path again */
 } key_bucket_t;
 
 typedef struct {
     key_bucket_t buckets[KEY_BUCKETS_COUNT];
-    uint64_t *due_us; /* Its owner sets this to the time of the next tick, which a wake lowers. */
+    /* The queue's owner points this at the time of its next tick, which a wake lowers. */
+    uint64_t *due_us;
 } key_queue_t;
 
 /*  Appends the write, unless it is in the queue. Returns true if it is the first of its key. */

@@ -21,13 +21,14 @@ typedef enum { TURN_ASK, TURN_KEEP, TURN_END, TURN_FREE, TURN_AWAITED, TURN_FULL
 
 typedef struct {
     uint64_t hash, lease_id;
-    uint64_t node, request; /* of the operation that has asked */
-    uint64_t client;        /* a hash of its connection; 0: that is at another node */
-    uint64_t distance_us;   /* The lease is longer by this time. */
+    uint64_t node, request; /* The node and the id of the operation that has asked. */
+    /* A hash of the client's connection, or 0 if the client is at another node. */
+    uint64_t client;
+    uint64_t distance_us; /* The lease is longer by this time. */
     /* Internal: */
     uint64_t heard_us;
-    uint64_t granted_us;  /* 0: it waits */
-    uint64_t favoured_us; /* Until then, the writes of other clients wait for the lessee's. */
+    uint64_t granted_us;  /* When the turn was granted, or 0 while the client waits. */
+    uint64_t favoured_us; /* Until this time, the writes of other clients wait for the lessee's. */
     bool waited;
 } lease_place_t;
 

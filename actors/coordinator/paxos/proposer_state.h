@@ -26,24 +26,25 @@ typedef enum {
 } proposer_phase_t;
 
 struct proposer_state {
-    proposer_phase_t phase; /* Only phases_enter changes it. */
+    proposer_phase_t phase; /* Only phases_enter changes the phase. */
     paxos_write_t write;
     bytes_t context;   /* the client's sealed context, if `write.merges` is set */
-    operation_t *next; /* in the bucket of key_queue.h */
+    operation_t *next; /* The next operation in the same bucket of key_queue.h. */
     bool stale;        /* The key has changed while the write was queued. */
     bool proposed;     /* This operation has proposed its write under some ballot. */
-    bool minted;       /* It has proposed its write under the current ballot. */
-    bool confirms;     /* Its last proposal has travelled as data (paxos_confirm). */
+    bool minted;       /* This operation has proposed its write under the current ballot. */
+    bool confirms;     /* The last proposal has travelled as data (paxos_confirm). */
     bool declined;     /* A peer has declined the first step of the short path. */
-    bool at_peers;     /* Both peers have stored the commit in its last step. */
+    bool at_peers;     /* Both peers have stored the commit in the short path's last step. */
     unsigned defeats;  /* how often a higher ballot has won; each doubles the backoff */
     /* A get waits until this promise of its first look is closed, or `floor` is met. */
     ballot_t awaited;
-    uint64_t floor; /* A committed revision from this one on ends a get's wait; 0: no look yet. */
+    /* A committed revision from this one on ends a get's wait. It is 0 before the first look. */
+    uint64_t floor;
     uint64_t first_look_ms; /* the cluster's time before the first look */
     ballot_t ballot;
     bool unrivalled;     /* The key's last ballot has made a revision, so no write was refused. */
-    ballot_t previous;   /* The promise of `ballot` has found this one accepted. */
+    ballot_t previous;   /* The ballot that the promise of `ballot` has found accepted. */
     ballot_t rival;      /* The request waits for the commit of this ballot. */
     uint64_t rival_us;   /* when the wait for `rival` began, or its proposal showed */
     bool rival_proposes; /* The proposal of `rival` has shown. */
@@ -52,10 +53,10 @@ struct proposer_state {
     uint64_t hedge_us;  /* when the `spared` slots are asked */
     uint64_t resume_us; /* the end of a phase that is no ordinary vote */
     bytes_t sent;       /* the state that the current vote sends to the owners */
-    bytes_t patch;      /* Owners can make `sent` from it; or empty. */
-    bytes_t found;      /* the base of patches (votes_note_found); or empty */
-    bytes_t value;      /* the last proposal */
-    revision_tag_t tag; /* of the revision that the write has made */
+    bytes_t patch;      /* A patch from which owners can make `sent`, or empty. */
+    bytes_t found;      /* The state on which patches are based (votes_note_found), or empty. */
+    bytes_t value;      /* The state that was last proposed. */
+    revision_tag_t tag; /* The tag of the revision that the write has made. */
 };
 
 #endif

@@ -12,9 +12,10 @@
 typedef struct {
     size_t index;
     uint64_t machine;
-    size_t first;     /* the first member on that machine */
-    size_t rank;      /* how many come before this one there */
-    uint64_t crowded; /* in the first one: the partitions that crowd the machine */
+    size_t first; /* The index of the first member on the same machine. */
+    size_t rank;  /* How many members on the same machine come before this one. */
+    /* The number of partitions that crowd the machine. Only the machine's first member has it. */
+    uint64_t crowded;
 } tenant_t;
 
 /*  The caller frees the result. Former members have no machine. */

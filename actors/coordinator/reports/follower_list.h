@@ -16,16 +16,20 @@
 #define FOLLOWER_LIST_KEEP_GATEWAY_US UINT64_C (3600000000)
 
 typedef struct {
-    bytes_t name, place;  /* owned; a folder or an address; a free entry has no name */
-    uint64_t complete_ms; /* The backup has all writes before this time of the cluster; 0: none. */
+    /* The sender's name, and its folder or address. Both are owned. A free entry has no name. */
+    bytes_t name, place;
+    /* The backup has all writes before this time of the cluster. It is 0 if there is no such
+     * time. */
+    uint64_t complete_ms;
     uint64_t heard_us;
 } listed_follower_t;
 
 /*  A zeroed list is empty. */
 typedef struct {
     listed_follower_t items[LIMIT_FOLLOWERS_COUNT];
-    listed_follower_t *gateways; /* owned; it grows up to LIMIT_LISTED_GATEWAYS_COUNT */
-    gateway_status_t *reports;   /* one for each of `gateways`; owned */
+    /* The gateways. The array is owned, and grows up to LIMIT_LISTED_GATEWAYS_COUNT. */
+    listed_follower_t *gateways;
+    gateway_status_t *reports; /* The last report of each of `gateways`. The array is owned. */
     size_t gateway_count;
 } follower_list_t;
 

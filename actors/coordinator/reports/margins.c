@@ -68,7 +68,7 @@ typedef struct {
     const coordinator_t *coordinator;
     bytes_t name;
     size_t members;
-    bool serves; /* one of them does */
+    bool serves; /* At least one member of the zone serves. */
 } zone_t;
 
 static bool s_is_near (const ring_t *ring, const member_t *member)

@@ -18,11 +18,11 @@
 
 /*  It begins zeroed. */
 typedef struct {
-    uint64_t due_us;     /* The next step should have begun by then; 0: there was no step yet. */
-    uint64_t active_us;  /* The node has clients until then. */
-    uint64_t began_us;   /* of the last pause */
-    uint64_t ended_us;   /* of the last pause */
-    uint64_t longest_us; /* since the last `stats` event, which resets it */
+    uint64_t due_us;     /* When the next step should have begun, or 0 before the first step. */
+    uint64_t active_us;  /* The node counts as having clients until this time. */
+    uint64_t began_us;   /* When the last pause began. */
+    uint64_t ended_us;   /* When the last pause ended. */
+    uint64_t longest_us; /* The longest pause since the last `stats` event, which resets it. */
 } pauses_t;
 
 /*  Call it for each request for a key. */

@@ -20,11 +20,13 @@
 /*  This node's own data. No node knows how much the others hold. Partitions are about equal, so its
  *  own slots are the measure. */
 typedef struct {
-    uint64_t bytes; /* of its records, about */
-    uint64_t room;  /* Copies of slots may take this many bytes. 0: not known yet, unless `low`. */
-    bool low;       /* The disk has no room for copies. */
+    uint64_t bytes; /* The approximate size of the node's records. */
+    /* The bytes that copies of slots may take. 0 means that it is not known yet, unless `low`. */
+    uint64_t room;
+    bool low; /* The disk has no room for copies. */
     uint64_t keys;
-    uint64_t compressed_file_bytes; /* of data.db, if the node compresses; otherwise 0 */
+    /* The size of data.db if the node compresses, and otherwise 0. */
+    uint64_t compressed_file_bytes;
 } plan_disk_t;
 
 /*  Fills all fields of the reply but its head; codec_clear (&plan_reply_schema, planned) frees

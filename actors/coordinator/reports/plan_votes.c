@@ -6,7 +6,7 @@
 
 /*  Sets of a partition's slots, as bits. */
 typedef struct {
-    unsigned able; /* Their owners would answer. */
+    unsigned able; /* A bit for each slot whose owner would answer. */
     unsigned lost;
     unsigned vacant;
 } fates_t;

@@ -20,35 +20,41 @@ typedef struct {
 /*  A slot in whose transfer or rebuild this node has a part. */
 typedef struct {
     slot_id_t id;
-    const char *phase; /* as in `status` */
+    const char *phase; /* The name of the slot's phase, as `status` shows it. */
 } busy_slot_t;
 
 typedef struct {
     bool known;
-    bool ready;                /* The ring is settled, and this node's slots answer reads. */
-    uint64_t steps;            /* replication_steps */
-    uint64_t moves;            /* slots that have a next owner */
-    machine_status_t machines; /* crowding_survey */
-    member_load_t *loads;      /* in the members' order */
+    bool ready; /* The ring is settled, and this node's slots answer reads. */
+    /* How many slots have yet to open or to close (replication_steps). */
+    uint64_t steps;
+    uint64_t moves; /* The number of slots that have a next owner. */
+    /* The partitions with several replicas on one machine (crowding_survey). */
+    machine_status_t machines;
+    member_load_t *loads; /* The load of each member, in the order of the ring's members. */
     busy_slot_t *busy;
     size_t busy_count;
 } slots_survey_t;
 
 typedef struct {
     uint32_t id;
-    unsigned blocks; /* a bit for each block of slots in which it has one */
-    uint32_t n;      /* This and the following are as in region_status. */
+    unsigned blocks; /* A bit for each block of slots in which the region has a slot. */
+    uint32_t n;      /* The fewest open slots that a partition has in the region. */
+    /* These flags go into the fields of the same names in region_status, which defines them. */
     bool complete, votes, needed, suffices;
 } region_survey_t;
 
 typedef struct {
-    bytes_t abilities; /* a byte for each member; empty: the survey is not known */
+    /* What each member can do, in a byte each. It is empty if the survey is not known. */
+    bytes_t abilities;
     availability_t availability;
-    region_survey_t *regions; /* of all members, if the cluster has regions */
+    region_survey_t *regions; /* The regions of all members, if the cluster has regions. */
     size_t regions_count;
-    uint8_t votes_needed;     /* with regions, as in status_reply */
-    uint64_t unsettled;       /* as in status_reply */
-    label_list_t spare_zones; /* as in status_reply; without `items`, zones are not reported */
+    /* With regions, the most votes of regions that any partition needs. */
+    uint8_t votes_needed;
+    uint64_t unsettled; /* The number of partitions whose voters have yet to change. */
+    /* The zones that may each fail as a whole. If its `items` is NULL, zones are not reported. */
+    label_list_t spare_zones;
 } service_survey_t;
 
 /*  Zeroed: nothing is known. It owns its lists, and borrows names from the ring. */

@@ -21,11 +21,12 @@ typedef struct coordinator coordinator_t;
 
 /*  Zeroed: empty. A place whose `has` is 0 is free. */
 typedef struct {
-    slow_request_t latest[SLOW_REQUESTS_LATEST_COUNT]; /* a ring: `count` names the next place */
+    /* The latest entries, in a ring buffer. `count` names the next place. */
+    slow_request_t latest[SLOW_REQUESTS_LATEST_COUNT];
     slow_request_t slowest[SLOW_REQUESTS_SLOWEST_COUNT];
-    uint64_t count;     /* of all entries since the start */
+    uint64_t count;     /* The number of entries since the process started. */
     uint64_t second_us; /* when the current second of events ends */
-    unsigned events;    /* in that second */
+    unsigned events;    /* The number of events in the second that ends at `second_us`. */
     uint64_t omitted;   /* entries without an event since the last event */
 } slow_requests_t;
 

@@ -26,7 +26,8 @@ typedef struct {
 
 /*  The durations of requests since the process started. */
 typedef struct {
-    uint64_t below[STATISTICS_STEPS]; /* number of requests up to the step's bound */
+    /* For each step, the number of requests that took up to the step's bound. */
+    uint64_t below[STATISTICS_STEPS];
     uint64_t count;
     uint64_t sum_us;
 } durations_t;
@@ -43,8 +44,8 @@ typedef struct {
     uint64_t bytes_out;
     uint64_t errors[STATUS_COUNT];
     latencies_t filling;
-    latencies_t last; /* the last whole interval */
-    durations_t get;  /* up to the end of that interval */
+    latencies_t last; /* The latencies of the last whole interval. */
+    durations_t get;  /* The durations of all gets, up to the end of the last whole interval. */
     durations_t put;
     durations_t settle;
     durations_t delete;

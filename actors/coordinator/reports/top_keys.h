@@ -18,11 +18,12 @@
 #define TOP_KEYS_KEPT_S 3600u
 
 typedef struct {
-    bytes_t key;      /* owned; empty: the place is free */
-    uint64_t weight;  /* in `busy`: samples, including inherited ones; in `large`: bytes */
-    uint64_t samples; /* without inherited ones */
+    bytes_t key; /* The key, which is owned. It is empty if the place is free. */
+    /* In `busy`, the key's samples, including inherited ones. In `large`, the key's bytes. */
+    uint64_t weight;
+    uint64_t samples; /* The key's own samples, without inherited ones. */
     uint64_t bytes;   /* the key's size at its last request */
-    uint64_t second;  /* of the key's last request */
+    uint64_t second;  /* The second of the key's last request, as top_keys_t counts seconds. */
 } top_entry_t;
 
 /*  Zeroed: empty. */
@@ -30,7 +31,7 @@ typedef struct {
     uint64_t busy_hashes[TOP_KEYS_BUSY_COUNT], large_hashes[TOP_KEYS_LARGE_COUNT];
     uint64_t large_bits; /* a filter: bit `hash % 64` is set for each of `large_hashes` */
     uint64_t min_bytes;  /* the smallest size in `large` */
-    uint64_t draw;       /* chooses the samples */
+    uint64_t draw;       /* The state of the random generator that chooses the samples. */
     uint64_t second;
     double span_s; /* the time that the samples cover */
     top_entry_t busy[TOP_KEYS_BUSY_COUNT], large[TOP_KEYS_LARGE_COUNT];
