@@ -15,7 +15,7 @@ typedef struct {
     bool leave_waits; /* a `leave` waits until it is recorded */
     uint64_t leave_request;
     uint64_t leave_version;  /* the version of this node's row that records the leave */
-    uint64_t all_leaving_us; /* since when all members leave; 0: one stays */
+    uint64_t all_leaving_us; /* Since when all members have been leaving, or 0 if one stays. */
 } pending_admin_t;
 
 /*  A request came from the coordinator here. */

@@ -8,15 +8,18 @@
 typedef struct gossip gossip_t;
 
 typedef struct {
-    uint64_t sequence;     /* of the newest snapshot; 0: nothing is in effect yet */
-    bool heard;            /* as in the newest snapshot */
+    /* The number of the newest snapshot, or 0 if nothing is in effect yet. */
+    uint64_t sequence;
+    /* The newest snapshot says that each member has shown this process its whole table. */
+    bool heard;
     bool seen[ROLE_COUNT]; /* which actors have the newest snapshot */
     uint64_t ring_us;      /* when a snapshot was last sent */
     bool ring_due;         /* A new snapshot has to be sent. */
     bool peers_due;        /* The actors have to get `peers`. */
     uint64_t peers_us;     /* the earliest time for the next `peers` */
-    bool heard_near;       /* as in the last snapshot */
-    bool returning;        /* for the next `peers` */
+    /* The newest snapshot says that each member of this region has shown its whole table. */
+    bool heard_near;
+    bool returning; /* A member has said that it is returning. The next `peers` passes that on. */
 } announce_t;
 
 /*  Sends each actor a snapshot with a new sequence number. */

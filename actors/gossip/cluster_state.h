@@ -16,27 +16,31 @@
 
 /*  A member. */
 typedef struct {
-    member_t now;    /* in effect; node 0: none yet */
-    member_t newest; /* the newest known: on disk, or queued */
+    member_t now;    /* The member's row that is in effect. Its `node` is 0 if none is yet. */
+    member_t newest; /* The member's newest known row, which is on disk or queued. */
     bool queued;     /* `newest` is queued for cluster_state_flush */
 } entry_t;
 
 typedef struct {
-    identity_t identity;  /* owned */
-    bool identity_queued; /* it is queued for cluster_state_flush */
-    entry_t *members;     /* sorted by node */
-    size_t members_count; /* at most LIMIT_MEMBERS_COUNT */
-    slot_t *slots;        /* in effect: partition * n + slot; version 0: no row */
-    slot_t *newest;       /* the newest known row of each of `slots` */
-    bool *queued;         /* for each of `slots`, whether its `newest` is queued */
-    size_t queued_count;  /* number of members and slots that are queued */
-    bool unjudged;        /* there are exclusions that cluster_state_judge has not handled yet */
-    uint64_t horizon;     /* members that went until this time are forgotten (horizon.h) */
-    uint64_t *forgotten;  /* dropped members whose rows stay on disk until cluster_state_flush */
+    identity_t identity;  /* The identity of this node and its cluster. It is owned. */
+    bool identity_queued; /* `identity` is queued for cluster_state_flush. */
+    entry_t *members;     /* The members' rows, sorted by node. */
+    size_t members_count; /* The number of `members`, at most LIMIT_MEMBERS_COUNT. */
+    /* The slots' rows in effect, at partition * n + slot. Version 0 means that there is no row. */
+    slot_t *slots;
+    slot_t *newest;      /* the newest known row of each of `slots` */
+    bool *queued;        /* for each of `slots`, whether its `newest` is queued */
+    size_t queued_count; /* number of members and slots that are queued */
+    bool unjudged;       /* there are exclusions that cluster_state_judge has not handled yet */
+    uint64_t horizon;    /* members that went until this time are forgotten (horizon.h) */
+    uint64_t *forgotten; /* dropped members whose rows stay on disk until cluster_state_flush */
     size_t forgotten_count;
-    exclusion_t last_exclusion; /* the base of the next one: its time and author; 0: none */
-    uint64_t groups[LIMIT_GROUPS_COUNT]; /* hashes of the slots in effect */
-    bool stale[LIMIT_GROUPS_COUNT];      /* for each of `groups`, whether its hash is out of date */
+    /* The time and author of the exclusion on which the next one is based; both are 0 if there is
+     * none. */
+    exclusion_t last_exclusion;
+    /* For each group of partitions, the hash of its slots in effect. */
+    uint64_t groups[LIMIT_GROUPS_COUNT];
+    bool stale[LIMIT_GROUPS_COUNT]; /* for each of `groups`, whether its hash is out of date */
 } cluster_state_t;
 
 /*  Creates the empty table of a cluster. It copies the identity, which is queued for the disk. The

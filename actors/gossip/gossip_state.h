@@ -44,53 +44,61 @@ typedef enum {
 
 /*  The way of rows to the disk: one `persist_rows` at a time. */
 typedef struct {
-    message_t *in_flight;    /* the one that is not answered yet, or NULL */
-    uint64_t next_us;        /* when the next one may go */
-    slot_list_t empty_moves; /* slots that it gives away */
+    /* The `persist_rows` that the replica has not answered yet, or NULL. */
+    message_t *in_flight;
+    uint64_t next_us;        /* When the next `persist_rows` may be sent. */
+    slot_list_t empty_moves; /* The slots that the next `persist_rows` gives away. */
     bool resumed;            /* the rows came from the folder, and are no news to others */
     bool in_effect;          /* the table's first rows are on disk */
 } persist_t;
 
 /*  This node's store, by the newest store_stats_reply. */
 typedef struct {
-    uint64_t request;           /* the newest `store_stats` */
-    bool known;                 /* the replica has answered one */
-    bool has_data;              /* This node holds a record. */
-    uint8_t refuses;            /* what it has no room for: REFUSES_ bits of ring.h */
-    uint64_t store_watermark;   /* as this process reports it; it never falls */
-    bytes_t peer_watermarks;    /* as the folder had them at the start; owned */
-    uint64_t purged_promise_us; /* the highest of the replica here and of other members */
+    uint64_t request; /* The number of the newest `store_stats` request. */
+    bool known;       /* The replica has answered a `store_stats` request. */
+    bool has_data;    /* This node holds a record. */
+    /* Which data this node has no room for, as REFUSES_ bits of ring.h. */
+    uint8_t refuses;
+    /* The store's watermark, as this process reports it. It never falls. */
+    uint64_t store_watermark;
+    /* The peers' watermarks, as the folder had them at the start. The bytes are owned. */
+    bytes_t peer_watermarks;
+    /* The highest bound on the promises of purged keys that the replica here or another member has
+     * reported (acceptor_note_purged). */
+    uint64_t purged_promise_us;
 } own_store_t;
 
 struct gossip {
     settings_t settings;
     rng_t rng;
     uint64_t nonce;
-    uint64_t sender_nonce; /* of the message that this step handles; or 0 */
+    uint64_t sender_nonce; /* The nonce of the process that sent this step's message, or 0. */
     const greet_t *greet;  /* the message of this step, while join_greet answers it; else NULL */
-    bytes_t public_key;    /* this node's; empty without CURVE */
+    bytes_t public_key;    /* This node's public key, or empty without CURVE. */
     uint64_t now_us;       /* The time of the present step, on the steady clock. */
     effects_t *effects;    /* The list of the present step; see EFFECTS. */
     uint64_t wall_ms;
     uint64_t started_us;
-    uint64_t returned_us; /* its restart, or the end of its last pause (detector/hint_news.h) */
+    /* When this node last restarted, or its last pause ended (detector/hint_news.h). */
+    uint64_t returned_us;
     gossip_phase_t phase;
     uint64_t node; /* this node's id; 0: not known yet */
     uint64_t boots;
-    uint32_t release;           /* of this program (core/release.h) */
-    uint32_t used_capabilities; /* by this node's data or by the cluster */
+    uint32_t release;           /* The release of this program (core/release.h). */
+    uint32_t used_capabilities; /* The capabilities that this node's data or the cluster uses. */
     uint64_t beat_us;           /* when the work of each second is due */
     uint64_t late_us;           /* when a step last came late */
     uint64_t wake_us;           /* when the last step wanted the next tick; UINT64_MAX: never */
-    uint64_t digest_us;         /* this node begins no exchange of digests before (push.c) */
-    uint64_t request;           /* the newest number of a request to the replica */
+    /* This node begins no exchange of digests before this time (push.c). */
+    uint64_t digest_us;
+    uint64_t request; /* the newest number of a request to the replica */
     /* When a line about a node whose endpoint has this hash was last logged; 0: never. */
     uint64_t complained_us[GOSSIP_COMPLAINTS];
     persist_t persist;
     own_store_t store;
 
     /* The state of each module, as its header declares it. */
-    cluster_state_t table; /* LOOKING, SERVING, DISSOLVING */
+    cluster_state_t table; /* The rows, in the phases LOOKING, SERVING and DISSOLVING. */
     path_report_t paths;   /* the coordinator's newest report */
     failure_detector_t detector;
     latency_sampler_t sampler;

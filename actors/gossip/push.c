@@ -25,7 +25,7 @@ typedef struct {
     gossip_t *gossip;
     uint64_t node;
     bytes_t endpoint;
-    message_t *message; /* NULL: no row yet */
+    message_t *message; /* The message that collects the rows, or NULL before the first row. */
 } row_batch_t;
 
 static void s_dispatch (row_batch_t *self)

@@ -21,7 +21,7 @@
 /*  An exclusion, and its verdict. */
 typedef struct {
     uint64_t victim;         /* the removed member */
-    const exclusion_t *item; /* lent */
+    const exclusion_t *item; /* The exclusion that is judged. It is lent. */
     bool stands;
 } ruling_t;
 

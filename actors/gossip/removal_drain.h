@@ -22,11 +22,13 @@ typedef struct gossip gossip_t;
 /*  A node that is removed while it runs. */
 typedef struct {
     uint64_t checked_us;
-    uint64_t reached_us; /* since when it reaches all members; 0: it does not */
-    uint64_t cutoff_ms;  /* All earlier versions had been compared by then. */
-    uint64_t whole_us;   /* when it had last reached all members for long enough; 0: never */
-    bool draining;       /* It was removed, and hands over its data. */
-    uint64_t until_us;   /* when it ends; 0: not yet */
+    uint64_t reached_us; /* Since when this node has reached all members, or 0 if it does not. */
+    /* All versions from before this time of the wall clock have been compared. */
+    uint64_t cutoff_ms;
+    /* When this node had last reached all members for long enough, or 0 if it never has. */
+    uint64_t whole_us;
+    bool draining;     /* This node was removed, and hands over its data. */
+    uint64_t until_us; /* When the process ends, or 0 if that is not set yet. */
 } removal_drain_t;
 
 /*  If this node's row says that it was removed: begins to hand over the data, if that is possible.

@@ -16,9 +16,9 @@
 typedef struct gossip gossip_t;
 
 typedef struct {
-    uint64_t sequence; /* of the snapshot that `shards` and `layout` describe */
-    uint64_t shards;   /* These two are as in shard_report_t. */
-    uint64_t layout;
+    uint64_t sequence; /* The sequence of the snapshot that `shards` and `layout` describe. */
+    uint64_t shards;   /* A bit for each further shard of this node that is a member. */
+    uint64_t layout;   /* A hash of the slots that this node's shards own. */
 } shard_duty_t;
 
 /*  Returns true if this node is a first shard, and the row is one of its further shards. */

@@ -24,7 +24,7 @@ typedef enum {
 
 typedef struct {
     stop_notice_phase_t phase;
-    uint64_t since_us; /* of the phase */
+    uint64_t since_us; /* When the present phase began. */
 } stop_notice_t;
 
 /*  At EVENT_STOP. */

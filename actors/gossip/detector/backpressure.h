@@ -15,9 +15,10 @@
 
 /*  Zeroed: no client waits. */
 typedef struct {
-    uint32_t slices;       /* that transfers have here */
-    uint8_t withheld_here; /* slices */
-    /* the maximum of each second, the present one first */
+    uint32_t slices;       /* The slices that transfers have on this node. */
+    uint8_t withheld_here; /* The slices that this node's throttle withholds for its own clients. */
+    /* For each recent second, the most slices that a peer has withheld. The present second is
+     * first. */
     uint8_t withheld_by_peers[BACKPRESSURE_SECONDS];
 } backpressure_t;
 

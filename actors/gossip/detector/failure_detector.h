@@ -26,81 +26,112 @@
 
 /*  The hints between this node and a peer (hint_news.h). Sets have a ring_range_bit each. */
 typedef struct {
-    uint64_t held, held_early; /* here for the peer, as in FIELDS_HINTED */
-    uint64_t offered, awaited; /* at the peer for this node: all, and those that count */
-    stamp_t said;              /* the time of the peer's last word about its hints */
-    bool returning;            /* as in the peer's last word */
-    bool unheard;              /* It has answered no probe since this node's return. */
-    uint64_t noticed_us;       /* Until then, its word may lack the last writes. */
-    uint64_t return_ends_us;   /* Until then, its new hints are awaited too. */
+    /* The ranges of partitions in which this node holds hints for the peer, as sets of
+     * ring_range_bit: for all hints, and for those from before a member's last return. */
+    uint64_t held, held_early;
+    /* The ranges of partitions in which the peer holds hints for this node, as sets of
+     * ring_range_bit: for all hints, and for those that this node awaits. */
+    uint64_t offered, awaited;
+    stamp_t said; /* the time of the peer's last word about its hints */
+    /* The peer's last word says that it has just started, or was paused. */
+    bool returning;
+    bool unheard; /* The peer has answered no probe since this node's return. */
+    /* Until this time, the peer's word about its hints may lack the last writes. */
+    uint64_t noticed_us;
+    uint64_t return_ends_us; /* Until this time, the peer's new hints are awaited too. */
 } peer_hints_t;
 
 typedef struct {
     uint64_t node;
-    stamp_t stamp;     /* of its newest process; nonce 0: no answer yet */
+    /* The stamp of the peer's newest process. Its nonce is 0 until the peer answers. */
+    stamp_t stamp;
     uint64_t stamp_us; /* when the stamp was made, by our clock */
-    uint64_t heard_us; /* when its last frame came; a stamp may be newer, if it was relayed */
-    uint64_t first_ms; /* the clock of its newest process when that first answered this one */
+    /* When the peer's last frame came. A stamp may be newer, if it was relayed. */
+    uint64_t heard_us;
+    /* The clock of the peer's newest process when it first answered this process. */
+    uint64_t first_ms;
     uint64_t sent_us[FAILURE_DETECTOR_PROBES]; /* when outstanding probes were sent; 0: none */
     uint64_t newest_us;                        /* when the newest answered probe was sent */
     unsigned probes_sent;
-    uint64_t probed_us;  /* when the last probe was sent */
-    uint64_t probe_us;   /* when the next probe is due */
-    uint64_t since_us;   /* of the last answer, or of the first probe */
-    uint64_t suspect_us; /* when the present probe counts as lost; 0: it is no suspect */
+    uint64_t probed_us; /* when the last probe was sent */
+    uint64_t probe_us;  /* when the next probe is due */
+    /* When the peer's silence began: at its last answer, or at the first probe. */
+    uint64_t since_us;
+    /* When the present probe counts as lost, or 0 if the peer is no suspect. */
+    uint64_t suspect_us;
     bool reachable;
-    bool settled; /* it has answered, or was found down */
+    bool settled; /* The peer has answered, or was found down. */
     /* `reachable` changed, and failure_detector_change has not returned the peer yet */
     bool changed;
-    bool data_reported;       /* It has reported whether it holds a record. */
-    bool has_data;            /* It holds a record, or may. */
-    bool heard;               /* it sent a digest of its table, which had no row that ours lacks */
-    uint64_t shown_us;        /* when the newest such digest was sent; 0: never */
-    uint64_t empty_us;        /* when an empty folder last used its name (last_copy.h); 0: never */
-    uint64_t offered_us;      /* when this node last let such a folder take its place; 0: never */
-    uint8_t refuses;          /* which data it has no space for: REFUSES_ bits of ring.h */
-    uint64_t capabilities;    /* what it knows and uses (core/capabilities.h) */
-    uint32_t release;         /* of its program (core/release.h); 0: not known */
-    uint64_t wall_ms;         /* its wall clock at `wall_us` */
-    uint64_t wall_us;         /* when it had `wall_ms`, by our clock; 0: not known */
-    uint64_t store_watermark; /* the highest that the process of `stamp` reported */
-    uint64_t stopping_nonce;  /* of its last process that reported REFUSES_ADDS; 0: none */
-    uint64_t missed;          /* the last member that stopped serving it (FIELDS_MISSED) */
+    bool data_reported; /* The peer has reported whether it holds a record. */
+    bool has_data;      /* The peer holds a record, or may hold one. */
+    /* The peer has sent a digest of its table, which had no row that ours lacks. */
+    bool heard;
+    /* When the peer sent its newest digest with no row that our table lacks, or 0 if it never
+     * has. */
+    uint64_t shown_us;
+    /* When an empty folder last used the peer's name (last_copy.h), or 0 if none has. */
+    uint64_t empty_us;
+    /* When this node last let an empty folder take the peer's place, or 0 if it never has. */
+    uint64_t offered_us;
+    /* Which data the peer has no space for, as REFUSES_ bits of ring.h. */
+    uint8_t refuses;
+    /* The capabilities that the peer knows and uses (core/capabilities.h). */
+    uint64_t capabilities;
+    /* The release of the peer's program (core/release.h), or 0 if it is not known. */
+    uint32_t release;
+    uint64_t wall_ms; /* The peer's wall clock at `wall_us`. */
+    /* When the peer's wall clock showed `wall_ms`, by our clock; 0 if that is not known. */
+    uint64_t wall_us;
+    /* The highest store_watermark that the process of `stamp` has reported. */
+    uint64_t store_watermark;
+    /* The nonce of the peer's last process that reported REFUSES_ADDS, or 0 if none has. */
+    uint64_t stopping_nonce;
+    /* The last member that has stopped serving the peer (FIELDS_MISSED). */
+    uint64_t missed;
     uint32_t missed_count;
     bool starved;
     uint8_t shortage;
     latency_report_t latency;
     rtt_t rtt;
-    uint64_t distance_us;    /* the shorter of its last two round trips: one pause does not count */
-    uint64_t other_nonce;    /* in the last frame that was not from the process of `stamp` */
-    unsigned tries;          /* probes on demand, or brought forward, since its last answer */
-    uint64_t late_answer_us; /* when the last one came; 0: never */
-    bool hurried;            /* It has yet to get the probe of failure_detector_hurry. */
+    /* The shorter of the last two round trips to the peer, so that one pause does not count. */
+    uint64_t distance_us;
+    /* The nonce in the peer's last frame that was not from the process of `stamp`. */
+    uint64_t other_nonce;
+    /* The probes since the peer's last answer that were sent on demand, or brought forward. */
+    unsigned tries;
+    uint64_t late_answer_us; /* When the peer's last late answer came, or 0 if none has. */
+    bool hurried;            /* The peer has yet to get the probe of failure_detector_hurry. */
     peer_hints_t hints;
-    /* These matter in a large cluster only. */
-    stamp_t said;        /* when it reported `has_data`, `refuses`, `capabilities` and `wall_ms` */
-    uint64_t delay_us;   /* of its last answer; if that was late, it owes the next one as late */
-    unsigned unanswered; /* probes of any kind since its last answer */
+    /* The fields from here on matter in a large cluster only. This one tells when the peer reported
+     * `has_data`, `refuses`, `capabilities` and `wall_ms`. */
+    stamp_t said;
+    /* How long the peer's last answer took. If it was late, the next one is due just as late. */
+    uint64_t delay_us;
+    unsigned unanswered;    /* The probes of any kind since the peer's last answer. */
     uint64_t unanswered_us; /* when the first unanswered probe was sent, or else the last probe */
-    uint64_t slowed_us;     /* when the first of its late answers in a row came; 0: it is timely */
-    bool stamp_uncertain;   /* all answers of its process were late: `stamp_us` may be too early */
-    bool wants_probe;       /* there is a reason for a probe, other than silence */
+    /* When the first of the peer's late answers in a row came, or 0 if the peer is timely. */
+    uint64_t slowed_us;
+    /* All answers of the peer's process were late, so `stamp_us` may be too early. */
+    bool stamp_uncertain;
+    bool wants_probe; /* there is a reason for a probe, other than silence */
 } watched_peer_t;
 
 typedef struct {
-    watched_peer_t *items; /* sorted by node */
+    watched_peer_t *items; /* The watched peers, sorted by node. */
     size_t count;
-    unsigned timeout_factor;      /* 1 .. 8 */
-    timers_t timers;              /* when each peer is due: for a probe, or to be found down */
-    size_t changes;               /* number of peers that are `changed` */
-    size_t first_change;          /* the lowest index that a `changed` peer can have */
-    size_t unreported;            /* number of peers without `data_reported` */
-    size_t with_data;             /* number of peers with `has_data` */
-    size_t unheard;               /* number of peers that are not `heard` */
-    uint64_t budget_us;           /* when the budget of probes is full again */
-    uint64_t timely_answer_us;    /* when the last one of any peer came */
-    uint64_t late_answer_us;      /* when the last one of any peer came; 0: never */
-    uint64_t delay_us;            /* of the last answer */
+    /* The factor by which this node stretches its time-outs, from 1 to 8. */
+    unsigned timeout_factor;
+    timers_t timers;           /* when each peer is due: for a probe, or to be found down */
+    size_t changes;            /* number of peers that are `changed` */
+    size_t first_change;       /* the lowest index that a `changed` peer can have */
+    size_t unreported;         /* number of peers without `data_reported` */
+    size_t with_data;          /* number of peers with `has_data` */
+    size_t unheard;            /* number of peers that are not `heard` */
+    uint64_t budget_us;        /* when the budget of probes is full again */
+    uint64_t timely_answer_us; /* When the last timely answer of any peer came. */
+    uint64_t late_answer_us;   /* When the last late answer of any peer came, or 0 if none has. */
+    uint64_t delay_us;         /* How long the last answer of any peer took. */
     unsigned probes_since_timely; /* probes on demand since the last timely answer */
     unsigned unanswered;          /* calls of failure_detector_ask since the last answer */
     bool hints_uncounted; /* The replica may have any hints: it has not reported them yet. */

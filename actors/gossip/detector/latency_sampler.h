@@ -33,18 +33,20 @@ typedef struct {
 
 typedef struct {
     uint64_t at_us;
-    uint32_t target;  /* a hash of the name of the probed node; 0: this member sent it late */
-    uint16_t late_ms; /* the time that it took; 0: it was timely */
+    /* A hash of the probed node's name, or 0 if this member has sent the probe late. */
+    uint32_t target;
+    uint16_t late_ms; /* How long a late probe took, or 0 if the probe was timely. */
 } latency_sample_t;
 
 /*  It begins zeroed. */
 typedef struct {
-    latency_sample_t samples[LATENCY_SAMPLER_COUNT]; /* a ring buffer */
-    size_t taken;                                    /* samples so far */
-    uint64_t due_us;   /* the next sample, or the end of the wait for `asked`; 0: not set */
+    latency_sample_t samples[LATENCY_SAMPLER_COUNT]; /* The latest samples, in a ring buffer. */
+    size_t taken;                                    /* The number of samples so far. */
+    /* When the next sample is due, or the wait for `asked` ends; 0 if that is not set. */
+    uint64_t due_us;
     uint64_t asked;    /* the member that owes an answer; 0: none */
-    uint64_t sent_us;  /* of the probe to `asked` */
-    uint64_t alert_us; /* Samples are frequent until then. */
+    uint64_t sent_us;  /* When the probe to `asked` was sent. */
+    uint64_t alert_us; /* Samples are frequent until this time. */
     latency_report_t report;
 } latency_sampler_t;
 

@@ -9,9 +9,10 @@
 #include <stdint.h>
 
 typedef struct {
-    uint64_t *due_us; /* of each timer */
-    size_t *places;   /* of each timer: its place in the heap */
-    size_t *heap;     /* timers; none is due before the one at (place - 1) / 2 */
+    uint64_t *due_us; /* For each timer, when it is due. */
+    size_t *places;   /* For each timer, its place in `heap`. */
+    /* The numbers of the timers. None is due before the one at (place - 1) / 2. */
+    size_t *heap;
     size_t count;
 } timers_t;
 

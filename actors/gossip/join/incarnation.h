@@ -24,22 +24,27 @@ typedef struct gossip gossip_t;
 #define WEAK_MAX_AGE_US 20000000u /* Then the weak answers are forgotten. */
 
 typedef struct {
-    uint64_t since_us; /* when the first one came */
-    uint64_t *senders; /* the hashes of their names, which a wiped member keeps; owned */
+    uint64_t since_us; /* When the first weak answer came. */
+    /* The hashes of the senders' names, which a wiped member keeps. The array is owned. */
+    uint64_t *senders;
     size_t count;
     bool logged; /* The log says that the node waits. */
 } weak_answers_t;
 
 /*  Other processes of this node. */
 typedef struct {
-    uint64_t boots;        /* most starts that another process had, by its row; 0: none is known */
-    uint64_t version;      /* of the newest row of this node that another process wrote */
-    bytes_t rival;         /* gossip endpoint of another process; empty: it had this one's */
-    uint64_t rival_us;     /* when that process counts as ended */
-    uint64_t until_us;     /* LOOKING: when the node stops waiting for members */
-    uint64_t since_us;     /* when the questions began */
-    uint64_t next_us;      /* when to ask again */
-    uint64_t former_nonce; /* of the folder's last process; 0: none */
+    /* The most starts that another process of this node has had, by its row; 0 if none is known. */
+    uint64_t boots;
+    /* The version of the newest row of this node that another process wrote. */
+    uint64_t version;
+    /* The gossip endpoint of another process of this node, or empty if it had this one's. */
+    bytes_t rival;
+    uint64_t rival_us; /* When the process at `rival` counts as ended. */
+    uint64_t until_us; /* LOOKING: when the node stops waiting for members */
+    uint64_t since_us; /* when the questions began */
+    uint64_t next_us;  /* When the members are asked again. */
+    /* The nonce of the folder's last process, or 0 if there was none. */
+    uint64_t former_nonce;
     uint64_t opening_watermark; /* store_watermark, when this process opened the store */
     bool is_older_copy; /* A member was told a higher watermark by the folder's last process. */
     bool elsewhere;     /* a member knows this node under another address */
@@ -48,7 +53,8 @@ typedef struct {
     weak_answers_t weak;
     /* The hash of the address from which the folder has moved, until a member has checked it. */
     uint64_t origin;
-    replication_t replication; /* the newest in this node's rows at other members */
+    /* The newest replication factor in this node's rows at other members. */
+    replication_t replication;
 } incarnation_t;
 
 void incarnation_clear (gossip_t *self);

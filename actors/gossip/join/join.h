@@ -13,19 +13,22 @@ typedef struct gossip gossip_t;
 /*  A node that asks to join under the name of a member. */
 typedef struct {
     uint64_t node;
-    uint64_t since_us; /* when it began to ask */
-    uint64_t asked_us; /* when it asked last */
+    uint64_t since_us; /* When the node began to ask to join. */
+    uint64_t asked_us; /* When the node last asked to join. */
 } name_conflict_t;
 
 /*  Other nodes' requests to join, in the order of their stages. */
 typedef struct {
-    message_t *awaiting_greeting[JOIN_REQUESTS]; /* from an unknown sender; a ring */
+    /* The requests to join whose senders are not known yet, in a ring buffer. */
+    message_t *awaiting_greeting[JOIN_REQUESTS];
     size_t awaiting_greeting_count;
-    message_t *awaiting_stats[JOIN_REQUESTS]; /* of the replica here */
+    /* The requests to join that wait for store_stats of the replica here. */
+    message_t *awaiting_stats[JOIN_REQUESTS];
     size_t awaiting_stats_count;
     uint64_t awaiting_welcome[JOIN_REQUESTS]; /* admitted nodes, until their rows are in effect */
     size_t awaiting_welcome_count;
-    name_conflict_t name_conflicts[JOIN_REQUESTS]; /* the newest ones, in a ring */
+    /* The newest conflicts of names, in a ring buffer. */
+    name_conflict_t name_conflicts[JOIN_REQUESTS];
     size_t name_conflicts_count;
 } join_t;
 

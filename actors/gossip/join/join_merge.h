@@ -21,10 +21,10 @@ typedef struct gossip gossip_t;
 
 /*  The node's way from its own cluster into another one. */
 typedef struct {
-    uint64_t node;     /* its id there; 0: none yet */
-    uint64_t since_us; /* when it began to ask */
-    uint64_t next_us;  /* when to ask again */
-    uint64_t until_us; /* when it gives up; 0: no merger is on */
+    uint64_t node;     /* This node's id in the other cluster, or 0 if it has none yet. */
+    uint64_t since_us; /* When this node began to ask to join. */
+    uint64_t next_us;  /* When this node asks again. */
+    uint64_t until_us; /* When this node gives up, or 0 if no merger is under way. */
     bool heard;        /* a node of another cluster has answered */
     bytes_t seed;      /* the endpoint that the operator named, or empty */
 } join_merge_t;

@@ -21,7 +21,7 @@ typedef enum {
 } seed_answer_t;
 
 typedef struct {
-    seed_answer_t answer;  /* the last one */
+    seed_answer_t answer;  /* The seed's last answer. */
     uint64_t node;         /* the sender of `answer` */
     uint64_t answered_us;  /* the time of `answer` */
     uint64_t connected_us; /* when a greeting last found a connection; 0: never */
@@ -30,7 +30,7 @@ typedef struct {
 typedef struct {
     polled_seed_t seeds[LIMIT_SEEDS_COUNT];
     bool connected;        /* Some seed has accepted a connection. */
-    uint64_t unmatched_us; /* the last answer that names no seed; 0: none */
+    uint64_t unmatched_us; /* When the last answer came that names no seed, or 0 if none has. */
 } seed_poll_t;
 
 /*  Takes any message while the node seeks a cluster, and notes what it says of a seed. */

@@ -14,16 +14,19 @@
 
 /*  One partition in all regions. */
 typedef struct {
-    slot_t rows[LIMIT_N];  /* owner 0: vacant; with a version: the owner is gone for good */
-    bool changes[LIMIT_N]; /* a newer row waits to be on disk */
-    bool late;             /* for some slot */
+    /* The partition's slots. One with owner 0 is vacant; if it has a version, its owner is gone for
+     * good. */
+    slot_t rows[LIMIT_N];
+    bool changes[LIMIT_N]; /* For each of `rows`, whether a newer row waits to be on disk. */
+    bool late;             /* For some slot, a newer row waits to be on disk. */
     bool served;           /* a slot is open, or opens */
     uint64_t first;        /* the first owner; 0: none */
-    uint8_t copies;        /* open slots that have an owner */
+    uint8_t copies;        /* The number of open slots that have an owner. */
     const slot_t *block;   /* the first row of a block whose slots are all closed; NULL: none */
     const replication_t *wanted;
     const uint64_t *target;
-    uint32_t regions[LIMIT_REGIONS + LIMIT_N]; /* those of `wanted`, then others that have slots */
+    /* The regions of `wanted`, and then the others that have slots. */
+    uint32_t regions[LIMIT_REGIONS + LIMIT_N];
     uint8_t regions_count;
 } survey_t;
 
@@ -31,20 +34,21 @@ typedef struct {
 typedef struct {
     const survey_t *all;
     slot_t rows[LIMIT_N];  /* the slots that serve */
-    bool changes[LIMIT_N]; /* a newer row waits to be on disk */
+    bool changes[LIMIT_N]; /* For each of `rows`, whether a newer row waits to be on disk. */
     uint8_t count;
-    slot_t closed; /* the next to open; its number is LIMIT_N if there is none */
+    slot_t closed; /* The next slot to open. Its number is LIMIT_N if there is none. */
     slot_t orphan; /* a closing slot that is vacant; version 0: none */
     const uint64_t *target;
-    uint8_t n;                 /* places in `target` */
+    uint8_t n;                 /* The number of places in `target`. */
     uint64_t missing[LIMIT_N]; /* members that should own a slot and own none */
     uint8_t missing_count;
-    uint64_t heirs[LIMIT_N]; /* of each row: the shard that gets it from its coshard; 0: none */
+    /* For each of `rows`, the shard that gets it from its coshard, or 0 if none does. */
+    uint64_t heirs[LIMIT_N];
     uint64_t decider; /* the member that assigns vacant slots; 0: none, as there is no owner */
     bool kept;        /* an owner is to stay */
-    bool still;       /* none of its slots moves, is rebuilt, opens or closes */
+    bool still;       /* No slot of the region moves, is rebuilt, opens or closes. */
     bool steps;       /* a slot opens or closes */
-    bool owned;       /* the region has an owner; else the decider is of another */
+    bool owned;       /* The region has an owner. Otherwise `decider` is of another region. */
     bool waits;       /* a member that leaves may hold data of a slot that it gave up */
 } share_t;
 

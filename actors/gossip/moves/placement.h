@@ -26,12 +26,15 @@ typedef struct {
     slot_list_t vacated;     /* own slots that no other member can have, or that are one too many */
     slot_list_t steps;   /* slots that this node opens or closes; `pending` is their owner then */
     slot_list_t surplus; /* own opening slots that may be vacated, because n was lowered */
-    size_t moving;       /* own slots on their way */
-    size_t vacant;       /* vacant slots that a member could hold, whichever node assigns them */
-    size_t misplaced;    /* slots that another member should have, whichever node gives them */
-    /* of `vacant`, of `misplaced` and of slots on their way: those for `node` */
+    size_t moving;       /* The number of this node's slots that are on their way. */
+    /* The number of vacant slots that a member could hold, whichever node assigns them. */
+    size_t vacant;
+    /* The number of slots that another member should have, whichever node gives them. */
+    size_t misplaced;
+    /* How many of the vacant slots, the misplaced ones and those on their way are for the planning
+     * node. */
     size_t coming;
-    size_t lost; /* partitions whose owners are all gone for good */
+    size_t lost; /* The number of partitions whose owners are all gone for good. */
     bool whole;  /* each partition has an owner, by this node's table */
 } placement_t;
 

@@ -9,10 +9,12 @@
 typedef struct gossip gossip_t;
 
 typedef struct {
-    uint64_t time; /* of a request that waits until it is recorded; 0: none */
+    /* The Lamport time of a request that waits until it is recorded, or 0 if none waits. */
+    uint64_t time;
     uint64_t request;
-    uint64_t unsent;    /* the count that this node's row has made known */
-    uint64_t unsent_us; /* when the row may make the next count known */
+    /* The count of writes that a remote slot may miss, as this node's row has made it known. */
+    uint64_t unsent;
+    uint64_t unsent_us; /* When this node's row may make the next value of `unsent` known. */
 } replication_factor_t;
 
 /*  Refuses the request, or writes the factor into this node's row. The reply waits for the disk. */

@@ -12,8 +12,9 @@
 typedef struct gossip gossip_t;
 
 typedef struct {
-    bool unclean;               /* some writes of the folder's last process may be missing */
-    bool copy;                  /* as in setup_t */
+    bool unclean; /* some writes of the folder's last process may be missing */
+    /* The folder was restored from a backup, and has not merged since (setup_t). */
+    bool copy;
     bool rebuild_if_move_fails; /* own slots are in doubt, should their empty move fail */
 } slot_doubt_t;
 

@@ -18,10 +18,10 @@ typedef struct gossip gossip_t;
 typedef struct {
     bool waits; /* an operator's request waits until it is recorded */
     uint64_t request;
-    bool wanted; /* by the members, if the cluster is empty */
+    bool wanted; /* The members' machines call for spreading, if the cluster is empty. */
     /* The cluster may seem empty, but reports are up to 2 s old. So all members are probed once
-     * more. */
-    uint64_t probe_us; /* when that probe is due; 0: the cluster does not seem empty */
+     * more, at this time. It is 0 if the cluster does not seem empty. */
+    uint64_t probe_us;
     bool probed;
     bool holds; /* The members' answers are awaited, so the slots do not count as settled. */
     uint64_t displaced; /* the member whose endpoint this process has taken (relocation.h), or 0 */

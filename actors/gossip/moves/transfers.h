@@ -31,7 +31,7 @@ typedef struct gossip gossip_t;
 /*  An own slot that was offered. */
 typedef struct {
     slot_id_t id;
-    uint64_t version; /* of its row at that time */
+    uint64_t version; /* The version of the slot's row when the offer was made. */
     uint64_t node;
     uint64_t due_us; /* when the offer is forgotten, and may be repeated */
     bool declined;
@@ -46,7 +46,7 @@ typedef struct {
 /*  A slot of which this node has all data of the owner. It gets each change since. */
 typedef struct {
     slot_id_t id;
-    uint64_t version; /* of the row in which this node is the next owner */
+    uint64_t version; /* The version of the row in which this node is the next owner. */
 } merged_t;
 
 /*  Zeroed: none. */
@@ -55,16 +55,19 @@ typedef struct {
     size_t proposals_count;
     promise_t promises[TRANSFERS_IN_WINDOWS * TRANSFERS_WINDOW_MAX];
     size_t promises_count;
-    merged_t *merged; /* owned */
+    /* The incoming slots whose data this node has copied. The array is owned. */
+    merged_t *merged;
     size_t merged_count;
-    uint64_t bytes;          /* of this node's records, by the last store_stats */
-    size_t owned;            /* this node's slots, at the last beat */
-    uint64_t still_sequence; /* of a ring in which no slot moves; 0: none is known */
-    unsigned empty_stats;    /* store_stats in a row without a record, after the last slot went */
+    uint64_t bytes; /* The size of this node's records, by the last store_stats. */
+    size_t owned;   /* The number of this node's slots at the last beat. */
+    /* The sequence of a snapshot in which no slot moves, or 0 if none is known. */
+    uint64_t still_sequence;
+    /* How many store_stats in a row have shown no record, since this node's last slot went. */
+    unsigned empty_stats;
     unsigned extra_stats;    /* store_stats that are still to be asked for ahead of time */
     uint64_t extra_stats_us; /* when the next of `extra_stats` is due */
     bool wanted;             /* the last plan had moves that did not begin */
-    bool paused;             /* by an operator: no own slot moves */
+    bool paused;             /* An operator has paused transfers, so no slot of this node moves. */
     uint64_t offer_us;       /* when offers may be made again */
 } transfers_t;
 

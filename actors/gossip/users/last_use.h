@@ -22,7 +22,7 @@ typedef struct {
 } last_use_entry_t;
 
 typedef struct {
-    last_use_entry_t *items; /* sorted by key */
+    last_use_entry_t *items; /* The tokens' times of last use, sorted by key. */
     size_t count;
     bool fresh;              /* a time has changed since the last news were sent */
     uint64_t tell_us;        /* when the next news may be sent */
