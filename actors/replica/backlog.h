@@ -17,22 +17,26 @@
 enum { BACKLOG_AGAIN = 6 };
 
 typedef struct {
-    message_t *message; /* owned */
+    message_t *message; /* The request, which is owned. */
     uint64_t since_us;
-    uint64_t read_id;  /* of the read that it waits for; 0: none */
-    unsigned tries;    /* that ended with STORE_COLD, in a row */
-    message_t *reply;  /* of a listing, a fetch or a purge: the part that is done; owned */
-    uint32_t examined; /* records of a listing or keys of a purge, so far */
-    size_t bytes;      /* of the keys and states of a fetch, so far */
-    uint64_t read;     /* the result of unflushed_end */
+    /* The id of the disk read that the task waits for, or 0 if it waits for none. */
+    uint64_t read_id;
+    unsigned tries; /* How many tries in a row have ended with STORE_COLD. */
+    /* The finished part of the reply to a listing, a fetch or a purge. It is owned. */
+    message_t *reply;
+    /* How many records of a listing, or keys of a purge, were examined so far. */
+    uint32_t examined;
+    size_t bytes; /* The size of the keys and states that a fetch has collected so far. */
+    /* The commit that the keys read so far await, as unflushed_end has returned it. */
+    uint64_t read;
 } task_t;
 
 /*  Zeroed: empty. */
 typedef struct {
-    task_t items[LIMIT_BACKLOG_COUNT]; /* the oldest first */
+    task_t items[LIMIT_BACKLOG_COUNT]; /* The waiting tasks, the oldest first. */
     size_t count;
-    size_t bytes;      /* of all of them */
-    uint64_t read_ids; /* given so far */
+    size_t bytes;      /* The size of all waiting requests. */
+    uint64_t read_ids; /* The number of read ids that were given out so far. */
 } backlog_t;
 
 /*  Moves the message's content into the queue. If the queue is full, the result is false and the

@@ -16,7 +16,7 @@ typedef struct {
 static const struct {
     rest_t busy, idle;
     uint64_t credit_us;      /* A job whose timer was late may make up for this much time. */
-    uint64_t min_us, max_us; /* These bound each rest. */
+    uint64_t min_us, max_us; /* The shortest and the longest rest. */
 } s_rules[ACCOUNT_COUNT] = {
     [ACCOUNT_LISTING] = {.busy = {0, 3}, .credit_us = 1000, .max_us = REST_MAX_US},
     /* A slice of a scrub reads up to 250 KB. */

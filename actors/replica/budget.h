@@ -37,8 +37,8 @@ typedef enum {
 
 /*  A budget starts zeroed. The replica keeps the last three fields up to date. */
 typedef struct {
-    uint64_t ready_us[ACCOUNT_COUNT]; /* The account's jobs rest until then. */
-    uint64_t client_us;  /* the last request of a client, except listings and exports */
+    uint64_t ready_us[ACCOUNT_COUNT]; /* For each account, the time until which its jobs rest. */
+    uint64_t client_us;  /* When a client's last request came. Listings and exports do not count. */
     uint64_t overtakers; /* This many messages have overtaken the backlog in this iteration. */
     bool worked;         /* Some request for data was handled since the scrub's last slice. */
 } budget_t;

@@ -15,7 +15,8 @@ typedef struct {
 
 struct change_buffer {
     named_key_t entries[CHANGE_LOG_ENTRIES_COUNT];
-    uint8_t keys[CHANGE_LOG_KEYS_BYTES + LIMIT_KEY_BYTES]; /* No key has to wrap around. */
+    /* The keys' bytes, in a circular buffer with spare room, so that no key has to wrap around. */
+    uint8_t keys[CHANGE_LOG_KEYS_BYTES + LIMIT_KEY_BYTES];
 };
 
 void change_log_clear (change_log_t *self)

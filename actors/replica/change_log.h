@@ -17,9 +17,12 @@
 
 /*  A zeroed log is off. */
 typedef struct {
-    struct change_buffer *buffer; /* It is owned, and NULL while the log is off. */
-    uint64_t id;                  /* distinguishes this buffer's cursors from earlier ones */
-    uint64_t entries, bytes;      /* totals since the buffer was allocated */
+    /* The circular buffer, which is owned. It is NULL while the log is off. */
+    struct change_buffer *buffer;
+    /* The id that distinguishes this buffer's cursors from those of earlier buffers. */
+    uint64_t id;
+    /* How many entries, and bytes of keys, were added since the buffer was allocated. */
+    uint64_t entries, bytes;
     uint64_t asked_us;
 } change_log_t;
 

@@ -12,7 +12,8 @@
 #define COMMIT_QUEUE_NOT_COMMITTED UINT64_MAX
 
 typedef struct {
-    uint64_t sequence; /* of the commit; COMMIT_QUEUE_NOT_COMMITTED before it */
+    /* The number of the reply's commit, or COMMIT_QUEUE_NOT_COMMITTED before that commit. */
+    uint64_t sequence;
     uint64_t committed_us;
     address_t to;
     message_t *message;

@@ -16,16 +16,16 @@
 typedef struct {
     uint32_t partition;
     uint64_t hash;
-    bytes_t key;          /* owned */
-    uint64_t version;     /* of the slot, when it was found */
-    uint64_t reported_us; /* when gossip was told of its partition */
+    bytes_t key;          /* The damaged record's key, which is owned. */
+    uint64_t version;     /* The slot's version when the damage was found. */
+    uint64_t reported_us; /* When gossip was told of the damage in this partition. */
 } damaged_t;
 
 /*  Zeroed: none. */
 typedef struct {
     damaged_t items[DAMAGE_COUNT];
     size_t count;
-    size_t next; /* the next to be replaced when all are in use */
+    size_t next; /* The index of the item that is replaced next, when all are in use. */
 } damage_t;
 
 /*  Remembers a record found damaged under that slot version. Returns whether to tell gossip: at

@@ -14,14 +14,15 @@
 
 /*  It begins zeroed. Each `written` is a value of store_written. */
 typedef struct {
-    uint64_t flushed;       /* `written` that is on disk */
-    uint64_t carried_bytes; /* The next flush counts together with one of so many bytes. */
-    uint64_t carried_us;    /* the time of the flush of `carried_bytes` */
-    bool stalled;           /* flush_queue_stall was called since the last flush. */
+    uint64_t flushed; /* How many of the bytes that the store has written are on disk. */
+    /* The bytes of an earlier flush that counts together with the next one. */
+    uint64_t carried_bytes;
+    uint64_t carried_us; /* How long the flush of `carried_bytes` took. */
+    bool stalled;        /* flush_queue_stall was called since the last flush. */
     /* At index i, the time of the last flush of under 2^(i + 1) bytes; 0: there was none. */
     uint64_t took_us[FLUSH_QUEUE_SIZES_COUNT];
-    double
-        byte_us[2]; /* the time for a byte in the last two slow flushes; 0: bytes were no cause */
+    /* The time per byte in each of the last two slow flushes, or 0 if bytes were not the cause. */
+    double byte_us[2];
 } flush_queue_t;
 
 /*  Call after each flush, with `written` at its start. */

@@ -18,9 +18,10 @@ typedef struct {
 
 /*  It begins zeroed. */
 typedef struct {
-    slot_hints_t *slots; /* at partition * LIMIT_N + slot */
-    size_t count;        /* of `slots`, which grows on demand */
-    uint64_t return_ms;  /* on the wall clock; 0: all hints are early */
+    slot_hints_t *slots; /* The tally of each slot, at partition * LIMIT_N + slot. */
+    size_t count;        /* The length of `slots`, which grows on demand. */
+    /* The wall clock at the last return of any member. If it is 0, all hints are early. */
+    uint64_t return_ms;
     bool report_due;
     uint64_t next_us; /* Gossip gets no report before this time. */
 } hint_tally_t;

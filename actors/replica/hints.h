@@ -23,16 +23,17 @@ enum { HINTS_FULL = 3 }; /* beside STORE_OK, STORE_ABSENT, STORE_FAILED and RECO
 /*  The actor that mints into one hint. In memory only: an evicted one is replaced by a new one,
  *  which is always safe. */
 typedef struct {
-    uint64_t hash;    /* of the key */
-    uint64_t actor;   /* 0: none */
-    uint64_t counter; /* of its last dot */
+    uint64_t hash;    /* The hash of the hint's key. */
+    uint64_t actor;   /* The actor that mints into the hint, or 0 if there is none. */
+    uint64_t counter; /* The counter of the actor's last dot. */
     uint8_t slot;
 } hint_actor_t;
 
 /*  Unreadable hints that a page has skipped. Zeroed: none. */
 #define HINTS_DAMAGED_COUNT 64u
 typedef struct {
-    bytes_t keys[HINTS_DAMAGED_COUNT]; /* as the store has them; owned */
+    /* The keys of the damaged hints, as the store has them. They are owned. */
+    bytes_t keys[HINTS_DAMAGED_COUNT];
     size_t count;
 } damaged_hints_t;
 
@@ -41,27 +42,34 @@ typedef struct {
 #define HINTS_SLOT_SETS 1024u /* With more partitions, several share a set. */
 
 typedef struct {
-    store_t *store; /* the node's */
-    uint64_t max;   /* limits/hints: bytes of keys and values */
+    store_t *store; /* The node's store. */
+    /* The most bytes that the hints' keys and values may take (limits/hints). */
+    uint64_t max;
     uint64_t count;
     uint64_t bytes;
-    uint64_t oldest_ms; /* wall clock: no hint was stored earlier; UINT64_MAX: there is none */
-    uint64_t blocks[LIMIT_REGIONS];   /* the number of hints for each region */
-    uint64_t block_ms[LIMIT_REGIONS]; /* when each of those numbers last rose from 0 */
-    bool refused;                     /* a hint was refused, and little room was freed since */
-    uint64_t refusals;                /* writes that were not kept, since the process started */
-    uint64_t stored;                  /* hints that were made since the process started */
-    uint64_t delivered;               /* hints that were delivered since the process started */
-    uint64_t sole;        /* This rises when a hint is lost, or may be the only copy of a write. */
-    bytes_t cursor;       /* the last record that the census has passed */
-    bool counted;         /* The census has passed all records. */
-    bool walking;         /* a walk that looks for the oldest is under way, from `cursor` */
-    bool oldest_gone;     /* The oldest hint has gone. */
-    uint64_t found_ms;    /* the oldest hint that the running walk has seen */
-    uint64_t walked_us;   /* when the last walk began */
-    hint_actor_t *actors; /* buckets, in each the newest first; NULL until one is needed */
-    uint32_t brand;       /* of new actors (minter.h) */
-    buffer_t buffer;      /* the record being written */
+    /* No hint was stored before this time of the wall clock. It is UINT64_MAX if there is no
+     * hint. */
+    uint64_t oldest_ms;
+    uint64_t blocks[LIMIT_REGIONS]; /* the number of hints for each region */
+    /* For each region, when its number in `blocks` last rose from 0. */
+    uint64_t block_ms[LIMIT_REGIONS];
+    bool refused;       /* a hint was refused, and little room was freed since */
+    uint64_t refusals;  /* writes that were not kept, since the process started */
+    uint64_t stored;    /* hints that were made since the process started */
+    uint64_t delivered; /* hints that were delivered since the process started */
+    /* A counter that rises when a hint is lost, or may be the only copy of a write. */
+    uint64_t sole;
+    bytes_t cursor;     /* the last record that the census has passed */
+    bool counted;       /* The census has passed all records. */
+    bool walking;       /* a walk that looks for the oldest is under way, from `cursor` */
+    bool oldest_gone;   /* The oldest hint has gone. */
+    uint64_t found_ms;  /* When the oldest hint that the running walk has seen was stored. */
+    uint64_t walked_us; /* when the last walk began */
+    /* The actors of hints, in buckets with the newest first. It is NULL until an actor is
+     * needed. */
+    hint_actor_t *actors;
+    uint32_t brand;  /* The brand that new actors get (minter.h). */
+    buffer_t buffer; /* the record being written */
     hint_tally_t tally;
     /* By partition, a bit for each slot that has had a hint since `count` was 0. */
     uint16_t slots[HINTS_SLOT_SETS];

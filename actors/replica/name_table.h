@@ -25,21 +25,21 @@ typedef struct {
 typedef struct {
     uint64_t tag;
     uint32_t check;
-    uint32_t until_s; /* the last second in which it counts; 0: the entry is free */
+    uint32_t until_s; /* The last second in which the entry counts, or 0 if the entry is free. */
 } name_entry_t;
 
 typedef struct {
-    name_entry_t *entries;    /* owned */
-    uint32_t size, count;     /* of entries: all, and those in use */
-    uint32_t first_s, last_s; /* when its first and last digest were added */
+    name_entry_t *entries;    /* The part's hash table, which is owned. */
+    uint32_t size, count;     /* The number of all entries, and of those in use. */
+    uint32_t first_s, last_s; /* When the part's first and last digests were added. */
 } name_part_t;
 
 /*  Zero it, and set `max_bytes`. Times are on a steady clock. */
 typedef struct {
     uint64_t max_bytes;
-    uint64_t bytes; /* of all entries */
+    uint64_t bytes; /* The size of the entries of all parts. */
     size_t count;
-    name_part_t parts[NAME_TABLE_PARTS_COUNT]; /* the oldest first */
+    name_part_t parts[NAME_TABLE_PARTS_COUNT]; /* The hash tables, the oldest first. */
 } name_table_t;
 
 void name_table_add (name_table_t *self, name_digest_t digest, uint64_t now_us);

@@ -28,7 +28,7 @@ bool older_copy_would_lose (const ring_t *ring, uint32_t partition, const object
 /*  The versions that stay. */
 typedef struct {
     uint64_t cutoff_ms; /* No version that stays is older than this, since 1970. */
-    uint32_t brand;     /* Each version that stays has this brand, unless it is 0. */
+    uint32_t brand;     /* Each version that stays has this brand. With 0, any brand will do. */
 } older_copy_rule_t;
 
 /*  Returns the brand of all versions that the store has got since its first unconfirmed start. It

@@ -13,20 +13,20 @@
 
 typedef struct parked {
     struct parked *next;
-    message_t *message; /* owned */
+    message_t *message; /* The parked message, which is owned. */
     uint64_t since_us;
     size_t bytes;
 } parked_t;
 
 /*  A lane stays until its read has ended, even if all its messages were dropped. */
 typedef struct lane {
-    struct lane *next;   /* in its bucket */
-    struct lane *behind; /* in the queue of bulk lanes */
+    struct lane *next;   /* The next lane in the same bucket. */
+    struct lane *behind; /* The next lane in the queue of bulk lanes. */
     bool bulk;
     uint64_t read_id;
     parked_t *first;
     parked_t *last;
-    unsigned tries; /* of the first message */
+    unsigned tries; /* How often the lane's first message was tried. */
 } lane_t;
 
 /* ---- what a message reads ---- */
@@ -35,11 +35,11 @@ typedef struct {
     bytes_t key;
     uint8_t slot;
     bool hint;
-    bool gathers;     /* it reads all states of the key (merged_read.h) */
-    size_t put_bytes; /* 0: it writes nothing */
+    bool gathers;     /* The message reads all states of the key (merged_read.h). */
+    size_t put_bytes; /* About how many bytes the message writes, or 0 if it writes nothing. */
     bool hot;         /* a client reads the record */
     bool digest;      /* The read accepts the record's hash in place of its state. */
-    bool large;       /* Its coordinator expects a large record. */
+    bool large;       /* The read's coordinator expects a large record. */
 } need_t;
 
 /*  Returns false for a message that is not about one key. */

@@ -43,19 +43,23 @@ typedef struct {
 
 /*  Zeroed: empty. */
 typedef struct {
-    struct lane **buckets; /* by the lanes' read ids; NULL until one is needed */
-    struct lane *open;     /* whose read has ended; or NULL */
-    struct lane *queued;   /* the first bulk lane that waits to begin its read; or NULL */
+    /* The lanes, in buckets by their read ids. It is NULL until a lane is needed. */
+    struct lane **buckets;
+    struct lane *open;   /* The lane whose read has ended, or NULL. */
+    struct lane *queued; /* the first bulk lane that waits to begin its read; or NULL */
     struct lane *last_queued;
     size_t lanes;
-    size_t bulk_lanes;                /* the `lanes` that have a read for a bulk message */
-    size_t count;                     /* of messages that wait now */
-    size_t bytes;                     /* of the messages that wait now */
-    histogram_t waits;                /* that have ended in this monitor/interval */
-    uint64_t p50_us, p99_us, p999_us; /* of the waits in the last monitor/interval */
+    size_t bulk_lanes; /* the `lanes` that have a read for a bulk message */
+    size_t count;      /* The number of messages that wait now. */
+    size_t bytes;      /* The size of the messages that wait now. */
+    histogram_t waits; /* The lengths of the waits that have ended in this monitor/interval. */
+    /* The percentiles of the waits in the last monitor/interval. */
+    uint64_t p50_us, p99_us, p999_us;
     parking_sweep_t swept;
-    parking_cause_t cause;          /* of the losses that the last sweeps have judged */
-    uint64_t (*cpu_wait_us) (void); /* as in setup_t */
+    parking_cause_t cause; /* The cause of the losses that the last sweeps have judged. */
+    /* Returns how long this thread has waited for a CPU. It is NULL if that is unknown
+     * (setup_t). */
+    uint64_t (*cpu_wait_us) (void);
     /* Since the process started: */
     uint64_t waited; /* messages that were parked, and then stepped */
     uint64_t forced; /* steps that waited for the disk after PARKING_TRIES */

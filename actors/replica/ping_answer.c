@@ -49,8 +49,8 @@ typedef struct {
     const message_t *ping;
     uint64_t held;
     uint64_t now_us;
-    uint64_t waits_us; /* the sum over the messages that clients wait for */
-    uint64_t count;    /* of the messages in `waits_us` */
+    uint64_t waits_us; /* The sum of the waiting times of the messages that clients wait for. */
+    uint64_t count;    /* The number of messages that `waits_us` covers. */
 } parked_search_t;
 
 static void s_note_parked (void *argument, const message_t *message, uint64_t since_us)

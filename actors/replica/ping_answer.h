@@ -15,15 +15,16 @@ struct replica;
 /*  Batches are timed only while pings are frequent, since that costs a tick for each. */
 typedef struct {
     uint64_t pinged_us;
-    uint64_t until_us;   /* Batches are timed until then. */
-    uint64_t began_us;   /* of the last step, if it was part of a batch; else 0 */
+    uint64_t until_us;   /* Batches are timed until this time. */
+    uint64_t began_us;   /* When the last step began, if it was part of a batch; otherwise 0. */
     bool committed;      /* The last step has committed writes. */
     bool open;           /* A batch has begun. */
     uint64_t since_us;   /* when the measurement of `busy_us` and `commits_us` began */
     uint64_t busy_us;    /* the time of all batches since `since_us` */
-    uint64_t commits_us; /* the time of their commits since `since_us` */
-    uint64_t stalled_us; /* A step that has waited for the disk's queue counts until then. */
-    uint64_t stalls_us;  /* store_stalled_us at the last step */
+    uint64_t commits_us; /* The time that commits have taken since `since_us`. */
+    /* Until this time, a step that has waited for the disk's queue still counts. */
+    uint64_t stalled_us;
+    uint64_t stalls_us; /* store_stalled_us at the last step */
 } work_times_t;
 
 void ping_answer_send (struct replica *replica, const message_t *ping);

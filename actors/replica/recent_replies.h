@@ -20,13 +20,13 @@ typedef struct {
     struct {
         address_t to;
         uint64_t request;
-        uint64_t version; /* of the slot, that it was answered under */
+        uint64_t version; /* The slot's version under which the read was answered. */
         uint8_t slot;
         bool hint;
-        uint64_t until_us; /* when it has arrived, or is lost */
+        uint64_t until_us; /* By this time the reply has arrived, or is lost. */
     } items[RECENT_REPLIES_COUNT];
-    size_t next;       /* the oldest */
-    uint64_t until_us; /* the latest of those of the items */
+    size_t next;       /* The index of the oldest item, which is replaced next. */
+    uint64_t until_us; /* The latest `until_us` of all `items`. */
 } recent_replies_t;
 
 /*  The slot version of a recent large reply to this read, if that reply may still arrive; else

@@ -21,7 +21,8 @@
 
 typedef struct {
     name_table_t table;
-    rng_t secret;   /* Its state has the key of the hash. No number is drawn from it. */
+    /* The state of this generator is the key of the hash. No number is drawn from it. */
+    rng_t secret;
     uint64_t known; /* resends that this node has not stored again, as their home */
 } recent_writes_t;
 

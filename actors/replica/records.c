@@ -432,7 +432,7 @@ typedef struct {
     buffer_t last;   /* the key that was looked at last */
     size_t *unclear; /* listed keys whose values may have ended, as indexes; owned */
     size_t unclear_count;
-    size_t unclear_bytes; /* of their states */
+    size_t unclear_bytes; /* The size of the states of the keys in `unclear`. */
 } lister_t;
 
 static bool s_list_one (void *argument, bytes_t key, bytes_t value)
@@ -555,7 +555,7 @@ int records_probe_first (records_t *self, uint32_t partition, uint32_t count)
 
 /*  The first records of a partition. */
 typedef struct {
-    bytes_t keys[LIMIT_DISCARD_RECORDS]; /* owned */
+    bytes_t keys[LIMIT_DISCARD_RECORDS]; /* The keys of the batch's records. They are owned. */
     stored_t headers[LIMIT_DISCARD_RECORDS];
     bool whole[LIMIT_DISCARD_RECORDS];
     size_t count;

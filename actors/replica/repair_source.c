@@ -118,7 +118,7 @@ typedef struct {
     uint32_t examined;
     bool full;
     bool damaged; /* a header is damaged; `bad` is the first such record */
-    place_t bad;  /* its key owned */
+    place_t bad;  /* The first record with a damaged header. Its key is owned. */
 } leaf_walk_t;
 
 static bool s_list_one (void *argument, place_t place, const stored_t *header)
@@ -211,7 +211,7 @@ int repair_source_leaves (replica_t *self, const message_t *message)
 typedef struct {
     bytes_t *keys;
     size_t count;
-    size_t bytes; /* of the keys and their states */
+    size_t bytes; /* The size of the found keys and their states. */
     bool full;
 } finding_t;
 

@@ -13,15 +13,17 @@
 typedef struct {
     uint64_t user;
     uint8_t digest[LIMIT_SCRIPT_DIGEST_BYTES];
-    bytes_t source; /* owned */
-    size_t held;    /* the weight of all scripts of that user */
+    bytes_t source; /* The script's text, which is owned. */
+    size_t held;    /* The weight of all scripts of `user`. */
 } stored_script_t;
 
 /*  A zeroed store is empty. The script that was used last comes last. */
 typedef struct {
     stored_script_t *scripts;
     size_t count;
-    size_t weight; /* in bytes; a small script counts as its share of LIMIT_SCRIPTS_BYTES */
+    /* The weight of all scripts, in bytes. A small script counts as its share of
+     * LIMIT_SCRIPTS_BYTES. */
+    size_t weight;
 } script_store_t;
 
 /*  Carries out a `shelve`, and answers it. */

@@ -9,8 +9,10 @@
 #define KEYS_COUNT 4096u
 
 typedef struct unflushed_key {
-    uint64_t hash;     /* 0: Several keys share the entry, so it holds for each hash. */
-    uint64_t sequence; /* of the last commit with such a write */
+    /* The key's hash, or 0 if several keys share the entry, which then holds for each hash. */
+    uint64_t hash;
+    /* The sequence of the last commit with a write of the key that awaits a flush. */
+    uint64_t sequence;
 } unflushed_key_t;
 
 void unflushed_clear (unflushed_t *self)

@@ -21,11 +21,16 @@ struct replica;
 
 /*  Zeroed: there is no such write. */
 typedef struct {
-    struct unflushed_key *keys;    /* by their hashes; owned; NULL until one is needed */
-    struct unflushed_key *revised; /* as `keys`, for the keys with a new revision */
-    uint64_t newest;               /* the commit of the last such write; 0: it is on disk */
-    uint64_t since_us;             /* No flush has ended since then. */
-    uint64_t read;                 /* The keys that the present work has read await this commit. */
+    /* The keys with writes that nobody may see yet, by their hashes. The table is owned, and NULL
+     * until it is needed. */
+    struct unflushed_key *keys;
+    /* The keys with a new revision, by their hashes. The table is owned, and NULL until it is
+     * needed. */
+    struct unflushed_key *revised;
+    /* The commit of the last write that nobody may see yet, or 0 if it is on disk. */
+    uint64_t newest;
+    uint64_t since_us; /* No flush has ended since this time. */
+    uint64_t read;     /* The keys that the present work has read await this commit. */
 } unflushed_t;
 
 /*  The lengths of the replica's lists of messages before a piece of work. */

@@ -28,16 +28,17 @@
 typedef struct {
     uint32_t partition;
     uint32_t leaf;
-    uint32_t emptied;        /* so many partitions from this one on are emptied first */
-    uint64_t hash;           /* XORed into the leaf */
-    DELTA_COUNTS_FIELDS;     /* added to the partition's, modulo 2^64 */
+    uint32_t emptied;        /* This many partitions, from `partition` on, are emptied first. */
+    uint64_t hash;           /* The value that is XORed into the leaf's hash. */
+    DELTA_COUNTS_FIELDS;     /* These counts are added to those of the partition, modulo 2^64. */
     uint32_t due[DUE_KINDS]; /* the leaf's times are lowered to these */
 } delta_t;
 
 /*  Deltas in their order. Each one names its leaf by the distance from the one before. */
 typedef struct {
     buffer_t bytes;
-    uint64_t last; /* the leaf of the last one, counted over all partitions; 0 at the beginning */
+    /* The leaf of the last delta, counted over all partitions; 0 at the beginning. */
+    uint64_t last;
 } deltas_t;
 
 /*  Appends a delta, unless it changes nothing. A partition has 2^leaf_bits leaves. */

@@ -26,9 +26,9 @@ typedef enum {
 
 /*  The times of one kind in one partition. */
 typedef struct {
-    uint32_t *times; /* by leaf; NULL: all are DUE_NEVER. Owned */
-    uint32_t min;    /* no time is earlier */
-    uint32_t max;    /* no time is later */
+    uint32_t *times; /* The time of each leaf, or NULL if all are DUE_NEVER. The array is owned. */
+    uint32_t min;    /* No leaf's time is earlier than this. */
+    uint32_t max;    /* No leaf's time is later than this. */
 } due_row_t;
 
 /*  The leaf that is being visited. */
@@ -36,16 +36,16 @@ typedef struct {
     bool open;
     uint32_t partition;
     uint32_t leaf;
-    uint32_t time; /* the earliest that it was lowered to since the visit began */
+    uint32_t time; /* The earliest time to which the leaf was lowered since the visit began. */
 } due_visit_t;
 
 typedef struct {
     uint32_t partitions;
-    unsigned depth;  /* of the leaves in a Merkle tree */
-    uint32_t leaves; /* of a partition */
-    due_row_t *rows; /* by partition and kind; owned */
+    unsigned depth;  /* The depth of the leaves in a Merkle tree. */
+    uint32_t leaves; /* The number of leaves in a partition. */
+    due_row_t *rows; /* A row for each partition and kind. The array is owned. */
     due_visit_t visits[DUE_KINDS];
-    uint32_t min[DUE_KINDS]; /* no time of any partition is earlier */
+    uint32_t min[DUE_KINDS]; /* For each kind, a bound: no time of any partition is earlier. */
 } due_t;
 
 /*  A leaf is due if its time is `until` or earlier, or later than `beyond`. */

@@ -20,17 +20,17 @@
 /*  Rows are numbered from 1. */
 typedef struct {
     records_t *records;
-    deltas_t row;          /* the last one */
-    size_t committed;      /* its bytes before those of the open batch */
+    deltas_t row;          /* The last row of the log. */
+    size_t committed;      /* How many bytes of `row` come before those of the open batch. */
     uint64_t oldest;       /* the first row on disk */
     uint64_t first;        /* the first row that counts; 0: there is no head */
     uint64_t next;         /* the number of `row` */
-    uint64_t rewrite_row;  /* in which the running rewrite began; 0: none runs */
-    uint32_t partition;    /* the next one of the running rewrite */
+    uint64_t rewrite_row;  /* The row in which the running rewrite began, or 0 if none runs. */
+    uint32_t partition;    /* The next partition of the running rewrite. */
     int64_t credit;        /* bytes that rewrites may write */
     uint32_t rest;         /* bytes of changes between two rewrites */
-    uint64_t members_hash; /* as in the head */
-    bool paused;           /* the disk is too full */
+    uint64_t members_hash; /* The hash of the identity and the members, as the head row has it. */
+    bool paused;           /* The summary is paused, because the disk is too full. */
 } summary_t;
 
 /*  Reads the summary into fresh `records`, which are then `counted`. They stay fresh if there is no

@@ -22,7 +22,7 @@ static const due_kind_t KINDS[] = {DUE_ENDS, DUE_KEYS, DUE_AGED};
 
 typedef struct {
     purge_cause_t cause;
-    uint64_t member; /* 0: the cause names none */
+    uint64_t member; /* The member that the cause names, or 0 if it names none. */
 } finding_t;
 
 /*  The cluster's time, or this node's if that is earlier: its clock has dated the records. */

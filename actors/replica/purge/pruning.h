@@ -19,9 +19,9 @@
 
 /*  Entries of one key's context, sorted by actor. */
 typedef struct {
-    bytes_t key;       /* owned; empty: there is none */
-    dot_list_t dots;   /* owned */
-    uint64_t since_us; /* when it was noted */
+    bytes_t key;       /* The key, which is owned. It is empty if the place is free. */
+    dot_list_t dots;   /* The entries of the key's context. The list is owned. */
+    uint64_t since_us; /* When the entries were noted. */
 } entries_t;
 
 #define PRUNING_BUCKETS 4096u
@@ -29,9 +29,12 @@ typedef struct {
 /*  Two tables by key hash. In a collision, the first key stays until it is finished. Zeroed:
  *  empty. */
 typedef struct {
-    entries_t *idle;    /* at the owner of the first slot; NULL: none. Owned */
-    entries_t *dropped; /* at every owner; NULL: none. Owned */
-    size_t dots;        /* in both tables */
+    /* The owned table of entries that no sibling needs, or NULL. The first slot's owner keeps
+     * it. */
+    entries_t *idle;
+    /* The owned table of entries that are being dropped, or NULL. Every owner keeps it. */
+    entries_t *dropped;
+    size_t dots; /* The number of dots in `idle` and `dropped` together. */
 } pruning_t;
 
 void pruning_clear (pruning_t *self);

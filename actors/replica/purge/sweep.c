@@ -10,32 +10,32 @@
 #define FOUND_BYTES (1u << 18) /* of the states that it hands on, unless it is a single one */
 
 typedef struct {
-    place_t place; /* its key is owned */
+    place_t place; /* The record's place, whose key is owned. */
     stored_t header;
 } found_t;
 
 /*  A leaf that a slice has read. */
 typedef struct {
     uint32_t leaf;
-    uint32_t time; /* the earliest of its records that are not due */
-    size_t end;    /* its records that are due come before this index of `found` */
-    bool whole;    /* it was read to its end */
+    uint32_t time; /* The earliest time of the leaf's records that are not due. */
+    size_t end;    /* The leaf's due records come before this index of the slice's `found`. */
+    bool whole;    /* The leaf was read to its end. */
 } leaf_seen_t;
 
 typedef struct {
     const sweep_task_t *task;
-    place_t after;  /* it begins behind this one, unless the key is empty */
-    uint32_t first; /* the leaf of that key, or 0 */
+    place_t after;  /* The slice begins behind this record, unless its key is empty. */
+    uint32_t first; /* The leaf of the key in `after`, or 0. */
     leaf_seen_t *seen;
     size_t seen_count;
     found_t *found;
     size_t found_count;
-    size_t bytes; /* of their states */
+    size_t bytes; /* The size of the states of the records in `found`. */
     uint32_t examined;
     buffer_t last; /* the key that was looked at last */
     uint64_t last_hash;
     bool cold; /* a page is not in memory */
-    bool more; /* the partition has more */
+    bool more; /* The partition has more leaves to read after this slice. */
 } slice_t;
 
 void sweep_begin (sweep_t *self, uint32_t partition)

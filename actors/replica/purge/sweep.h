@@ -12,10 +12,12 @@
 /*  Where a sweep is. Zeroed: none is under way. */
 typedef struct {
     bool walking;       /* The sweep is under way. */
-    uint32_t partition; /* in which it goes on */
-    place_t after;  /* It goes on behind this record. The key is owned; empty: at the beginning */
-    bool leaf_open; /* The visit of the leaf of `after` is open (due_begin). */
-    uint64_t examined; /* records, in all sweeps */
+    uint32_t partition; /* The partition in which the sweep goes on. */
+    /* The sweep goes on behind this record, or at the beginning if the key is empty. The key is
+     * owned. */
+    place_t after;
+    bool leaf_open;    /* The visit of the leaf of `after` is open (due_begin). */
+    uint64_t examined; /* The number of records that all sweeps have examined. */
 } sweep_t;
 
 /*  Handles a record that is due; `header` has no object. If it leaves the record as it is, and
@@ -28,7 +30,8 @@ typedef int (sweep_work_fn) (void *argument, place_t place, const stored_t *head
 typedef struct {
     due_kind_t kind;
     due_span_t span;
-    uint32_t max; /* leaves that a slice reads, and records that it hands to `work` */
+    /* The most leaves that a slice reads, and the most records that it hands to `work`. */
+    uint32_t max;
     sweep_work_fn *work;
     void *argument;
 } sweep_task_t;

@@ -11,8 +11,8 @@
 
 /*  An add that comes with a ticket. */
 typedef struct {
-    uint64_t number; /* of its ticket */
-    bool counted;    /* by an earlier message */
+    uint64_t number; /* The number of the add's ticket. */
+    bool counted;    /* An earlier message has counted the add. */
 } addition_ticket_t;
 
 /*  Reads the ticket of a mint. STATUS_OK, STATUS_BAD_CONTEXT if it is damaged, or STATUS_UNKNOWN if

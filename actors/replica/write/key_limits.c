@@ -188,9 +188,9 @@ uint64_t key_limits_spared (const replica_t *self, const minting_t *minting)
 /* ---- warnings ---- */
 
 typedef struct {
-    uint64_t used; /* 0: the key is near no limit */
+    uint64_t used; /* How much of `limit` the key uses, or 0 if the key is near no limit. */
     uint64_t limit;
-    const char *text; /* the unit, and the remedy */
+    const char *text; /* The words for the log that give the limit's unit, and the remedy. */
 } usage_t;
 
 static uint64_t s_near (uint64_t limit)

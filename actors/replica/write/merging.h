@@ -15,11 +15,11 @@ typedef struct {
     object_t theirs;
     bytes_t their_data;
     stored_t record;
-    object_t local; /* of the record */
+    object_t local; /* The object in `record`. */
     object_t merged;
     encoding_t encoding; /* what is known of the encoding of `merged` */
     bool borrows;        /* `merged` has the lists of `local` or of `theirs`. */
-    bool same;           /* It equals the record. */
+    bool same;           /* `merged` equals the record. */
 } merging_t;
 
 /*  Sets the result and returns true, if one of the two cases applies. `local` then lacks its

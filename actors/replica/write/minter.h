@@ -18,11 +18,13 @@
 
 typedef struct {
     uint32_t partitions;
-    uint64_t actor;    /* of partitions that have lost nothing */
-    uint64_t *actors;  /* by partition; 0, or a NULL array: `actor`. Owned */
-    uint64_t proposer; /* of conditional writes; 0: not drawn yet */
-    uint64_t counter;  /* of the last dot of any actor */
-    uint32_t brand;    /* 0: none */
+    uint64_t actor; /* The actor of the partitions that have lost nothing. */
+    /* Each partition's own actor. An entry of 0, or a NULL array, means `actor`. The array is
+     * owned. */
+    uint64_t *actors;
+    uint64_t proposer; /* The actor of conditional writes, or 0 if it is not drawn yet. */
+    uint64_t counter;  /* The counter of the last dot of any actor. */
+    uint32_t brand;    /* The folder's brand, which each actor carries, or 0 if there is none. */
 } minter_t;
 
 /*  Returns a new actor for plain writes. */

@@ -17,8 +17,10 @@ typedef enum {
 
 /*  Zeroed: none was given out. */
 typedef struct {
-    uint64_t given;  /* the last number */
-    uint64_t *taken; /* a ring of bits; NULL: none was given out. Owned */
+    uint64_t given; /* The number of the last ticket that was given out. */
+    /* An owned ring buffer with a bit for each ticket that was taken; NULL if none was given
+     * out. */
+    uint64_t *taken;
 } tickets_t;
 
 void tickets_clear (tickets_t *self);
