@@ -10,8 +10,8 @@ struct handoff {
     effects_t *effects; /* The list of the present step; see EFFECTS. */
     uint64_t wall_ms;   /* The wall clock's time in the present step. */
     settings_t settings;
-    ring_t *ring;  /* NULL until gossip has sent one */
-    uint64_t view; /* owners and their reachability, in one number */
+    ring_t *ring;  /* The newest ring, or NULL until gossip has sent one. */
+    uint64_t view; /* One number that changes with the owners and their reachability. */
     bool stopping;
     hint_sender_t *hint_senders[ROUTES_DESTINATIONS];
 };

@@ -29,13 +29,14 @@
 
 /*  The hint that an entry of `in_flight` carries. */
 typedef struct {
-    hint_route_t route; /* Without stops, this entry is free. */
-    unsigned awaited;   /* a bit for each stop that has not answered */
-    unsigned stored;    /* a bit for each stop that has stored the state */
-    bool distant;       /* The first stop is distant. */
-    bool alone;         /* No other state was in flight when it was sent. */
+    /* The route on which the hint was sent. If it has no stops, this entry is free. */
+    hint_route_t route;
+    unsigned awaited; /* a bit for each stop that has not answered */
+    unsigned stored;  /* a bit for each stop that has stored the state */
+    bool distant;     /* The first stop is distant. */
+    bool alone;       /* No other state was in flight when this hint was sent. */
     uint64_t sent_us;
-    hint_id_t id; /* owns its key */
+    hint_id_t id; /* The hint's id, which owns its key. */
 } sent_hint_t;
 
 typedef enum {
@@ -47,37 +48,45 @@ typedef enum {
 } walk_phase_t;
 
 struct hint_sender {
-    handoff_t *actor; /* It has the ring, and the time and the effects of the step. */
+    handoff_t *actor; /* The actor has the ring, and the time and the effects of the step. */
     unsigned destination;
-    uint64_t walk_us;     /* when the next walk begins */
-    uint64_t rest_us;     /* the pause after a walk that delivered nothing of what it sent; grows */
-    uint64_t searches;    /* of this walk */
-    bool walk_again;      /* Something changed during this walk. */
-    bool paused;          /* by an operator */
-    uint64_t begun_us;    /* of this walk */
-    uint64_t progress_us; /* its last delivery that counts for hint_sender_has_backlog; 0: none */
+    uint64_t walk_us; /* when the next walk begins */
+    /* The pause after a walk that has delivered nothing of what it sent. It doubles each time. */
+    uint64_t rest_us;
+    uint64_t searches; /* The number of searches for hints in this walk. */
+    bool walk_again;   /* Something changed during this walk. */
+    bool paused;       /* An operator has paused the delivery of hints. */
+    uint64_t begun_us; /* When this walk began. */
+    /* When this walk last made a delivery that counts for hint_sender_has_backlog; 0 if it has
+     * not. */
+    uint64_t progress_us;
 
     walk_phase_t phase;
-    uint32_t first_partition; /* at which the walk began */
+    uint32_t first_partition; /* The partition at which this walk began. */
     /* The walk has passed the last partition, and goes from 0 to `first_partition`. */
     bool wrapped;
-    uint32_t resume_partition; /* where the next walk begins; 0: no hint of this one has failed */
-    uint32_t partition;        /* where the walk is */
+    /* The partition at which the next walk begins, or 0 if no hint of this walk has failed. */
+    uint32_t resume_partition;
+    uint32_t partition; /* The partition that the walk has reached. */
     uint8_t slot;
     bytes_t after;         /* the last key of `slot` that was sent; owned */
-    uint64_t page_request; /* the number of the pending one */
+    uint64_t page_request; /* The number of the pending request for a page of hints. */
     uint64_t page_request_us;
-    hint_route_t route;                    /* of the page */
-    stamp_t stamps[LIMIT_REGION_REPLICAS]; /* of the stops, taken before the page's request */
-    hint_page_reply_t page;                /* the hints to send */
-    size_t next;                           /* the index of the next hint of `page` */
+    hint_route_t route; /* The route of the hints in `page`. */
+    /* The stamps of the route's stops, taken before the page was requested. */
+    stamp_t stamps[LIMIT_REGION_REPLICAS];
+    hint_page_reply_t page; /* the hints to send */
+    size_t next;            /* the index of the next hint of `page` */
     receivers_t receivers;
 
     in_flight_t in_flight;
     key_pace_t pace;
-    size_t window;     /* bytes */
-    sent_hint_t *sent; /* indexed by the `owner` of an entry; NULL until the first is sent */
-    message_t *drops;  /* collects delivered hints; NULL: none yet */
+    size_t window; /* The limit on the bytes in flight. */
+    /* The hints in flight, indexed by the `owner` of an entry of `in_flight`. It is NULL until the
+     * first hint is sent. */
+    sent_hint_t *sent;
+    /* The message that collects the ids of delivered hints, or NULL if there are none yet. */
+    message_t *drops;
 };
 
 /* ---- life ---- */

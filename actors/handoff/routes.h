@@ -18,13 +18,14 @@
 
 typedef struct {
     uint64_t node;
-    uint8_t slot; /* to write to */
-    bool hint;    /* the node keeps a hint for that slot */
+    uint8_t slot; /* The slot to which the state is written. */
+    bool hint;    /* The node keeps the state as a hint for `slot`. */
 } route_stop_t;
 
 typedef struct {
-    route_stop_t stops[LIMIT_REGION_REPLICAS]; /* of distinct slots; the first is the relay */
-    size_t count;                              /* 0: the hints have to wait */
+    /* The stops, each for a different slot. The first is the relay. */
+    route_stop_t stops[LIMIT_REGION_REPLICAS];
+    size_t count; /* The number of `stops`, or 0 if the hints have to wait. */
 } hint_route_t;
 
 /*  A node's results in one walk. */
@@ -32,9 +33,12 @@ typedef struct {
     uint64_t node;
     uint64_t delivered;
     uint64_t left;
-    uint64_t quickest_us; /* its shortest round trip since a lone state; 0: not known */
-    unsigned failures;    /* each success subtracts one */
-    bool missed;          /* A write failed, other than a hint that it was to keep as a relay. */
+    /* The shortest round trip to the node since a state was last alone in flight, or 0 if it is not
+     * known. */
+    uint64_t quickest_us;
+    unsigned failures; /* The count of failed writes to the node. Each success subtracts one. */
+    /* A write to the node has failed, other than a hint that it was to keep as a relay. */
+    bool missed;
     /*  The previous walk ended with failures, and with `missed`. Otherwise two owners without room
      *  for hints would be asked for ever to keep one for each other. */
     bool failed;
@@ -42,7 +46,7 @@ typedef struct {
 
 /*  Zeroed: none. */
 typedef struct {
-    receiver_t *items; /* owned */
+    receiver_t *items; /* The nodes that get hints. The array is owned. */
     size_t count;
     uint64_t walks;
 } receivers_t;
