@@ -25,13 +25,14 @@ struct antientropy {
     effects_t *effects; /* The list of the present step; see EFFECTS. */
     uint64_t wall_ms;   /* The wall clock's time in the present step. */
     settings_t settings;
-    ring_t *ring; /* NULL until gossip has sent one */
+    ring_t *ring; /* The newest ring, or NULL until gossip has sent one. */
     rng_t rng;
     bool has_schedule;
     bool stopping;
     bool exchanges_paused;
     bool rebuild_paused;
-    allowance_t allowance; /* the last one; no slices: there was none */
+    /* The coordinator's last allowance. It has no slices if none has come. */
+    allowance_t allowance;
     schedule_t schedule;
     bool schedule_outdated; /* The schedule is of an older ring. */
     uint64_t reschedule_us; /* An outdated schedule is not made again before this time. */
@@ -39,21 +40,24 @@ struct antientropy {
     cleanup_t cleanup;
     purges_t purges;
     root_query_t root_query;
-    pair_t *waiting; /* their roots differ; owned */
+    /* The pairs whose roots differ, and that wait for a comparison. The array is owned. */
+    pair_t *waiting;
     size_t waiting_count;
-    size_t waiting_next; /* the first pair without a comparison */
+    size_t waiting_next; /* The index of the first pair in `waiting` without a comparison. */
     in_flight_t in_flight;
-    comparison_t *comparisons[COMPARISONS_COUNT]; /* owned */
+    /* The comparisons that are under way. They are owned. */
+    comparison_t *comparisons[COMPARISONS_COUNT];
     size_t count;
     size_t trials;       /* the number of `comparisons` that are trials */
     size_t small_copies; /* copies in a row that were small or failed */
     bool last_copy_failed;
-    size_t first_served;  /* the index of the comparison that is served first */
-    uint64_t yield_us;    /* until when those with many bytes give way */
-    uint64_t last_number; /* of the last comparison */
+    size_t first_served; /* the index of the comparison that is served first */
+    /* Until this time, comparisons with many bytes give way to a small copy. */
+    uint64_t yield_us;
+    uint64_t last_number; /* The number of the last comparison that was begun. */
     uint64_t exchanges;
     uint64_t repairs;
-    uint64_t progress_us; /* when the next is due */
+    uint64_t progress_us; /* When the next `repair_progress` is due. */
 };
 
 #endif

@@ -30,10 +30,11 @@ typedef enum {
 typedef struct {
     cleanup_phase_t phase;
     uint32_t partition;
-    uint8_t slot;            /* the owners of the slots before it have all records */
-    uint8_t compared_owners; /* how many have all records; those out of reach are passed over */
-    uint64_t request;        /* of the last discard */
-    uint64_t due_us;         /* of the next discard */
+    uint8_t slot; /* The owners of the slots before this one have all records. */
+    /* How many owners have all records. Owners out of reach are passed over. */
+    uint8_t compared_owners;
+    uint64_t request; /* The number of the last `discard` request. */
+    uint64_t due_us;  /* When the next `discard` is due. */
 } cleanup_task_t;
 
 typedef struct {
@@ -41,15 +42,19 @@ typedef struct {
     uint32_t partitions[LIMIT_LEFTOVERS_COUNT];
     size_t count;
     cleanup_task_t tasks[CLEANUP_TASKS_COUNT];
-    uint32_t next;                  /* where the search goes on; 0: at the beginning */
-    uint64_t scan_request;          /* of the scan that waits for an answer; 0: none */
-    uint64_t due_us;                /* of the next scan, which also waits for all tasks */
-    uint64_t pause_us;              /* after the scan that is under way, or the next one */
-    uint64_t await_owners_until_us; /* for owners out of reach; 0: none was awaited */
-    bool yields;                    /* Deletes use `yield_limit`, and not the limit of copies. */
-    rate_limit_t yield_limit;       /* It is charged for the bytes of the records too. */
-    uint64_t first_discard_us;      /* of the present series of deletes */
-    uint64_t last_discard_us;       /* 0: there was none yet */
+    uint32_t next; /* The partition at which the search goes on. 0 is the beginning. */
+    /* The number of the scan that waits for an answer, or 0 if none does. */
+    uint64_t scan_request;
+    uint64_t due_us; /* When the next scan is due. That scan also waits for all tasks. */
+    /* The pause after the scan that is under way, or else after the next scan. */
+    uint64_t pause_us;
+    /* Until when owners out of reach are awaited, or 0 if none has been awaited yet. */
+    uint64_t await_owners_until_us;
+    bool yields; /* Deletes use `yield_limit`, and not the limit of copies. */
+    /* The rate limit of deletes while `yields` is set. It is charged for the records' bytes too. */
+    rate_limit_t yield_limit;
+    uint64_t first_discard_us; /* When the present series of deletes began. */
+    uint64_t last_discard_us;  /* When records were last deleted, or 0 if none have been. */
     /* With regions, this owned array tells for each partition since when the node may hold records
      * that the new owners lack. 0 means that it holds none. */
     uint64_t *left_us;

@@ -30,26 +30,28 @@ typedef enum {
 } comparison_phase_t;
 
 typedef struct {
-    uint64_t number; /* unique in this process */
+    uint64_t number; /* The comparison's number, which is unique in this process. */
     pair_t pair;
     direction_t direction;
-    bool fenced;      /* it fills a slot of this node, or hands one over (rebuild.h) */
-    uint64_t version; /* pair_version when it began */
-    unsigned depth;   /* of the leaves */
+    bool fenced;      /* The comparison fills a slot of this node, or hands one over (rebuild.h). */
+    uint64_t version; /* The pair_version when the comparison began. */
+    unsigned depth;   /* The depth of the leaves in the hash tree. */
     comparison_phase_t phase;
-    bool trial; /* it has no room yet to copy what it finds (rebuild.h) */
+    bool trial; /* The comparison has no room yet to copy what it finds (rebuild.h). */
 
-    uint64_t request; /* that waits for answers; 0: none */
+    /* The number of the request that waits for answers, or 0 if none does. */
+    uint64_t request;
     uint64_t due_us;
-    unsigned level;  /* of the nodes that were asked about */
-    uint32_t *nodes; /* their numbers, ascending; owned */
+    unsigned level; /* The depth of the tree nodes that were asked about. */
+    /* The numbers of the tree nodes that were asked about, ascending. The array is owned. */
+    uint32_t *nodes;
     size_t nodes_count;
-    message_t *answers[SIDES]; /* to `request`; owned */
+    message_t *answers[SIDES]; /* Each side's answer to `request`. The messages are owned. */
 
-    uint32_t *leaves; /* those that differ, ascending; owned */
+    uint32_t *leaves; /* The numbers of the leaves that differ, ascending. The array is owned. */
     size_t leaves_count;
     size_t leaves_next;  /* the first leaf that is not listed yet */
-    size_t leaves_asked; /* leaves in `request` */
+    size_t leaves_asked; /* The number of leaves that `request` asks about. */
     key_repair_t repair;
 } comparison_t;
 

@@ -16,24 +16,24 @@ typedef struct {
     pair_t pair;
     direction_t direction;
     uint64_t comparison_number;
-    uint64_t *keys; /* hashes, ascending; owned */
+    uint64_t *keys; /* The hashes of the keys to repair, ascending. The array is owned. */
     size_t count;
     size_t next; /* the first key that is not fetched yet */
 
-    uint64_t request; /* of the fetch that waits for answers; 0: none */
+    uint64_t request; /* The number of the fetch that waits for answers, or 0 if none does. */
     uint64_t due_us;
     size_t asked_count;
     stamp_t asked_stamps[SIDES];
     bool answered[SIDES];
     size_t covered[SIDES];
-    key_state_list_t copies[SIDES]; /* owned */
+    key_state_list_t copies[SIDES]; /* The states that each side has sent. The lists are owned. */
 
     in_flight_state_t *outgoing; /* fetched states to be sent; owned */
     size_t outgoing_count;
     size_t outgoing_next;
     size_t outstanding;     /* states sent and not acknowledged */
-    uint64_t repaired_keys; /* in all */
-    uint64_t bytes;         /* of the states that were packed, in all */
+    uint64_t repaired_keys; /* The total number of keys that were repaired. */
+    uint64_t bytes;         /* The total size of the states that were packed for sending. */
     unsigned losses;        /* states that were refused or not acknowledged in time */
     bool incomplete;        /* a state was refused or lost: the comparison has to be repeated */
     bool failed;            /* the repair cannot go on */

@@ -26,21 +26,22 @@ typedef struct purge_batch purge_batch_t;
 
 /*  Set up by purge_init. */
 typedef struct {
-    purge_batch_t **batches; /* owned */
+    purge_batch_t **batches; /* The batches that are under way. They are owned. */
     size_t count;
-    size_t bytes;        /* of their keys */
+    size_t bytes;        /* The size of the keys in all `batches`. */
     size_t by_age_count; /* the number of `batches` that purge by age */
-    size_t window; /* So many batches by age may be under way. It shrinks if answers are late. */
-    bool paused;   /* by an operator */
+    /* How many batches by age may be under way. The window shrinks if answers are late. */
+    size_t window;
+    bool paused;             /* An operator has paused purges. */
     bool all_reachable;      /* all members are in reach and known */
     uint64_t unreachable_us; /* when `all_reachable` became false */
     uint64_t logged_us;      /* when a line was logged about members out of reach; 0: never */
-    uint64_t next_us;        /* no batch is due before */
+    uint64_t next_us;        /* No batch is due before this time. */
     bool found;              /* the last search found tombstones */
 
     purge_pass_t pass;
     purge_pace_t pace;
-    uint64_t purged; /* keys, since the process started */
+    uint64_t purged; /* The number of keys that were purged since the process started. */
     pair_t lacking;  /* the pair to compare at once; peer 0: none */
 } purges_t;
 

@@ -15,13 +15,17 @@
 
 /*  Zeroed: there is no limit. */
 typedef struct {
-    key_pace_t keys;    /* Searches take their keys from it. */
-    uint32_t slices;    /* of the allowance; 0: no client waits */
+    key_pace_t keys;    /* The pace from which searches take their keys. */
+    uint32_t slices;    /* The slices of the last allowance, or 0 if no client waits. */
     bool disk_low_here; /* This node is short of space. */
-    uint64_t needed;    /* of the last reply of a search */
-    uint64_t needed_us; /* when that came */
+    /* The purges since the start plus those that the records will need, by the last reply of a
+     * search; 0 if that is not known yet. */
+    uint64_t needed;
+    uint64_t needed_us; /* When the reply with `needed` came. */
     uint64_t demand;    /* The recent rise of `needed`, in millionths of a key a second. */
-    uint32_t share;     /* of an owner's rate, as in key_pace_set */
+    /* This node's share of an owner's rate. KEY_PACE_WHOLE_SHARE is the whole rate
+     * (key_pace_set). */
+    uint32_t share;
 } purge_pace_t;
 
 /*  Sets this node's share. It reads all partitions, so call it once in a pass. */

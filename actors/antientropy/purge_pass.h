@@ -11,14 +11,14 @@
 
 /*  Zeroed: the first pass is due. */
 typedef struct {
-    uint64_t request; /* of the search; 0: none */
+    uint64_t request; /* The number of the pending search, or 0 if there is none. */
     uint64_t request_due_us;
-    uint64_t end_us;  /* when the pass is to end, and the next one to begin */
+    uint64_t end_us;  /* When this pass is to end, and the next one to begin. */
     uint64_t rest_us; /* No request is sent before this time. */
     bool running;
     uint32_t partition; /* where a running pass continues */
     bytes_t after;      /* The pass continues behind this key. Owned. */
-    uint64_t number;    /* of the pass */
+    uint64_t number;    /* A counter that tells this pass from earlier ones. */
 } purge_pass_t;
 
 /*  Breaks the pass off. The next one begins at the same partition, so that none is left out. */

@@ -38,34 +38,39 @@ enum { ROOM_TRIAL = 1, ROOM_SMALL = 2, ROOM_LARGE = 4 };
 typedef struct {
     uint32_t partition;
     uint8_t here;
-    uint8_t phase;      /* of the slot */
-    bool incoming;      /* the slot moves here: another node still owns it */
-    uint16_t merged;    /* a bit for each slot whose content is in ours */
-    bool closes;        /* the slot is handed over: `merged` are those that have its content */
-    bool settles;       /* it is READY, and makes the passes of a change of voters */
-    bool hands_over;    /* It is in the second pass, so `merged` is as for `closes`. */
+    uint8_t phase;   /* The phase of the slot. */
+    bool incoming;   /* The slot moves to this node, and another node still owns it. */
+    uint16_t merged; /* a bit for each slot whose content is in ours */
+    /* The slot is handed over, so `merged` has the slots that have its content. */
+    bool closes;
+    bool settles; /* The slot is READY, and makes the passes of a change of voters. */
+    /* The slot is in the second pass, so `merged` has the slots that have its content. */
+    bool hands_over;
     bool awaits_leaver; /* a leaving member may hold data that the owners lack */
     bool running;       /* a comparison is under way */
-    bool begun;         /* its first `transfer` event is published */
-    uint8_t needs;      /* it was put off until there is one of these ROOM_ bits; 0: it was not */
-    uint32_t stages;    /* of the partition */
+    bool begun;         /* The slot's first `transfer` event is published. */
+    /* The slot was put off until there is one of these ROOM_ bits. It is 0 if it was not put
+     * off. */
+    uint8_t needs;
+    uint32_t stages; /* The partition's ring_stages when the recovery began. */
     uint64_t version;
     uint64_t since_us;
-    uint64_t due_us;         /* when the slot is examined next */
-    uint64_t source;         /* the present or last one; 0: none yet */
+    uint64_t due_us; /* when the slot is examined next */
+    /* The other node of the present or last comparison, or 0 if there was none yet. */
+    uint64_t source;
     uint64_t awaited_member; /* a needed member that is unreachable; 0: none */
-    uint64_t done_keys;      /* merged in comparisons that are over */
-    uint64_t running_keys;   /* merged by the present comparison */
-    uint64_t left_keys;      /* that differ, and are not merged yet */
+    uint64_t done_keys;      /* The number of keys that finished comparisons have merged. */
+    uint64_t running_keys;   /* The number of keys that the present comparison has merged. */
+    uint64_t left_keys;      /* The number of keys that differ, and are not merged yet. */
 } recovery_t;
 
 typedef struct {
-    recovery_t *slots; /* sorted by partition; owned */
+    recovery_t *slots; /* The slots under recovery, sorted by partition. The array is owned. */
     size_t count;
-    size_t running; /* comparisons */
+    size_t running; /* The number of comparisons that are under way. */
     size_t cursor;
-    unsigned room;    /* of the last rebuild_next */
-    uint64_t next_us; /* nothing is due before; UINT64_MAX: never */
+    unsigned room;    /* The ROOM_ bits that the last call of rebuild_next was given. */
+    uint64_t next_us; /* No slot is due before this time. UINT64_MAX means never. */
 } rebuild_t;
 
 void rebuild_init (rebuild_t *self);

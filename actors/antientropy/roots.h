@@ -13,10 +13,11 @@ typedef enum {
 } root_result_t;
 
 typedef struct {
-    uint64_t peer; /* 0: no comparison is on */
+    uint64_t peer; /* The node whose roots are compared, or 0 if no query is under way. */
     uint64_t request;
     uint64_t due_us;
-    pair_t *pairs; /* owned, as are the answers */
+    /* The pairs whose roots are compared. The array is owned, and so are the answers in `roots`. */
+    pair_t *pairs;
     size_t count;
     bool answered[SIDES];
     root_list_t roots[SIDES];

@@ -286,7 +286,7 @@ typedef struct {
     size_t peers_count;
     schedule_pair_t *pairs;
     size_t count;
-    size_t before; /* position in the old list */
+    size_t before; /* The position that the builder has reached in the old list of pairs. */
     uint32_t now, soon;
 } builder_t;
 

@@ -21,27 +21,29 @@
  *  are searched only when one is due, so 65,536 partitions cost nothing in between. */
 typedef struct {
     uint32_t partition;
-    uint32_t due;   /* tenths of a second after `begun_us`; UINT32_MAX: being compared */
-    uint32_t begun; /* the start of its last comparison, in the unit of `due` */
+    /* When the pair is due, in tenths of a second after the schedule's `begun_us`. It is UINT32_MAX
+     * while the pair is being compared. */
+    uint32_t due;
+    uint32_t begun; /* When the pair's last comparison began, in the unit of `due`. */
     /* since when the peer may lack writes, in the unit of `due`; UINT32_MAX: no doubt */
     uint32_t doubt;
-    uint16_t peer; /* index */
+    uint16_t peer; /* The index of the peer in the schedule's `peers`. */
     uint8_t here;
     uint8_t there;
-    uint8_t failures; /* since it was last compared to the end */
+    uint8_t failures; /* The failed comparisons since the pair was last compared to the end. */
     bool ready;       /* Both slots are READY. Other pairs are listed only to keep `doubt`. */
 } schedule_pair_t;
 
 /*  An owner of slots that we share partitions with. */
 typedef struct {
     uint64_t node;
-    uint64_t nonce;   /* of its process, as its row says */
+    uint64_t nonce;   /* The nonce of the peer's process, as its row gives it. */
     bool begins_here; /* this node begins: the peer has the higher id */
     bool was_reachable;
     bool reachable;
     bool just_reachable;
-    bool catches_up; /* It has returned, and its hints may still be on their way. */
-    bool guest;      /* its region lacks an open slot in some partition */
+    bool catches_up; /* The peer has returned, and its hints may still be on their way. */
+    bool guest;      /* The peer's region lacks an open slot in some partition. */
     uint32_t region;
 } schedule_peer_t;
 
@@ -49,20 +51,20 @@ typedef struct {
     rng_t rng;
     uint64_t interval_us;
     uint64_t begun_us;      /* origin of the times in `pairs` */
-    uint64_t next_us;       /* nothing is due before; UINT64_MAX: never */
-    schedule_pair_t *pairs; /* owned */
+    uint64_t next_us;       /* No pair is due before this time. UINT64_MAX means never. */
+    schedule_pair_t *pairs; /* The pairs of replicas that are compared. The array is owned. */
     size_t count;
     size_t cursor;
-    size_t examined;   /* pairs since the last pick */
+    size_t examined;   /* The number of pairs that were examined since the last pick. */
     uint32_t earliest; /* the lowest `due` of the examined pairs, and of those put back meanwhile */
-    schedule_peer_t *peers; /* sorted by node; owned */
+    schedule_peer_t *peers; /* The peers, sorted by node. The array is owned. */
     size_t peers_count;
-    uint64_t loss_hash;  /* changes with each loss */
-    uint64_t version;    /* of the ring that the pairs are from */
-    uint64_t wait_us;    /* distant replicas wait until then */
-    uint64_t backlog_us; /* A member delivers a backlog of hints until then, at least. */
-    uint32_t last_loss;  /* its time, in the unit of schedule_pair_t.due */
-    bool has_new_doubts; /* There may be some since the last schedule_report. */
+    uint64_t loss_hash;  /* A hash that changes with each loss, as defined above. */
+    uint64_t version;    /* The version of the ring that the pairs are from. */
+    uint64_t wait_us;    /* Distant replicas are not compared before this time. */
+    uint64_t backlog_us; /* A member delivers a backlog of hints at least until this time. */
+    uint32_t last_loss;  /* When the last loss happened, in the unit of schedule_pair_t.due. */
+    bool has_new_doubts; /* Pairs may have come into doubt since the last schedule_report. */
 } schedule_t;
 
 void schedule_init (schedule_t *self, rng_t rng, uint32_t interval_s, uint64_t now_us);
