@@ -118,7 +118,7 @@ void audit_delegated (replica_t *self, const message_t *message)
     reply->bytes = scrub->bytes;
     reply->mended = scrub->mended;
     reply->percent =
-        audit->requested ? (uint8_t) (100 * scrub->done_bytes / (scrub->bytes + 1)) : 100;
+        (uint8_t) (audit->requested ? 100 * scrub->done_bytes / (scrub->bytes + 1) : 100);
     if (!audit->asked) {
         reply->status = STATUS_BAD_REQUEST;
         reply->message = bytes_copy (unasked, strlen (unasked));
