@@ -172,12 +172,6 @@ static bool s_silences (const sim_t *sim, const char *checker)
     return silent && exemptions_apply (sim, EXEMPT_SPLIT_BRAIN, sim->sides == SIDES_DIVIDED);
 }
 
-/*  No story gives a split brain conditional writes, and the count of exemptions says so. */
-static void s_start (sim_t *sim)
-{
-    exemptions_apply (sim, EXEMPT_UNDECIDED_SPLIT, true);
-}
-
 static void s_create (sim_t *sim)
 {
     workload_open (sim, &s_workload, sizeof (split_brain_t));
@@ -193,7 +187,6 @@ static const operator_script_t s_script = {
 static const workload_t s_workload = {
     .name = "split-brain",
     .create = s_create,
-    .start = s_start,
     .halted = s_halted,
     .silences = s_silences,
 };

@@ -3,11 +3,13 @@
 
 #include "scene.h"
 #include "simulator/checkers/at_rest.h"
+#include "simulator/checkers/exemptions.h"
 #include "simulator/checkers/lost_disks.h"
 #include "simulator/faults.h"
 #include "simulator/operator.h"
 #include "simulator/settle.h"
 #include "simulator/workload.h"
+#include "split_brain.h"
 #include "tests/sim/checkers/data_path.h"
 
 /*  The bound shortens only the load, and all checks follow. checkers/backlogs.h needs the whole. */
@@ -36,6 +38,8 @@ void story_run (sim_t *sim, uint64_t max_load)
         settle_pause (sim);
     WORKLOADS_CALL (sim, prepare);
     random_clients_start (sim);
+    /* No story gives a split brain conditional writes, and each run counts towards that share. */
+    exemptions_apply (sim, EXEMPT_UNDECIDED_SPLIT, split_brain_is_in (&sim->plan));
     WORKLOADS_CALL (sim, start);
     operator_start (sim);
     faults_start (sim);
