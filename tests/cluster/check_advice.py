@@ -361,7 +361,7 @@ class Log(Operator):
         old.launch()
         ids = [wait_for(lambda: (ask(node, op="status") or {}).get("cluster_id"), "an id", SECONDS) for node in cluster.nodes]
         for node in cluster.nodes:
-            self.sees(node, "recovery.md#two-clusters-of-one-name")
+            self.sees(node, "members.md#two-clusters-of-one-name")
             said = " ".join(self.said(node).split())
             for one, cluster_id in zip(cluster.nodes, ids):
                 self.assertIn("%s (%s) is in cluster %s" % (one.name, one.gossip, cluster_id), said)
