@@ -222,7 +222,7 @@ static void s_assert_countable (const quorum_t *self, const attempt_state_t *att
     if (!(QUORUM_RESULT (attempt->result) & QUORUM_GOOD))
         return;
     assert (attempts_has_ended (attempt));
-    /* A hint must never pass for an owner's copy, and only the fallback can tell that it has one. */
+    /* A hint must never pass for an owner's copy, and exists only if a fallback says so. */
     assert (attempt->result != RESULT_STORED || !attempt->hint);
     assert (attempt->result != RESULT_HINTED || (attempt->hint && attempts_was_asked (attempt)));
 }

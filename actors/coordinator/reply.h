@@ -12,8 +12,8 @@
 void reply_send_failure (coordinator_t *self, operation_t *operation, status_t status,
                          const char *format, ...) __attribute__ ((format (printf, 4, 5)));
 
-/*  Works like reply_send_failure, for a request that never became an operation. `id` is RAW and may be
- *  empty. */
+/*  Works like reply_send_failure, for a request that never became an operation. `id` is RAW and
+ *  may be empty. */
 void reply_send_refusal (coordinator_t *self, bytes_t client, bytes_t id, status_t status,
                          const char *format, ...) __attribute__ ((format (printf, 5, 6)));
 
