@@ -16,9 +16,12 @@ EXTRA_DIST += \
 	%D%/shards.svg \
 	%D%/shop.svg \
 	%D%/site/build.py \
+	%D%/site/c_source.py \
 	%D%/site/client_pages.py \
 	%D%/site/man_pages.py \
+	%D%/site/metrics_page.py \
 	%D%/site/mkdocs.yml \
+	%D%/site/templates \
 	%D%/site/theme \
 	%D%/tail.svg
 dist_man_MANS = \

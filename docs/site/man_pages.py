@@ -1,9 +1,9 @@
 #!/usr/bin/python3
-"""man_pages.py [--check] - writes the pages of docs/reference/ that are made from docs/man/.
+"""man_pages.py [--check] - writes the generated references. They are committed, so a build needs no generator.
 
-A forge shows a manual page as troff, so these pages are committed. Each setting, command and option
-of the node gets a heading, to which other pages can link. With --check nothing is written, and the
-pages that are out of date are printed.
+First it fills each file of templates/ with facts from the code. Then it converts the pages of docs/man/ to Markdown,
+because a forge shows them as troff. Each setting, command and option of the node gets a heading, to which other
+pages can link. With --check nothing is written, and the stale files are printed.
 
 The script knows the part of mdoc(7) that the manual pages use, and refuses any other macro.
 `mandoc -T markdown` gives list items no anchors.
@@ -11,10 +11,15 @@ The script knows the part of mdoc(7) that the manual pages use, and refuses any 
 import re
 import sys
 from pathlib import Path
-from typing import Iterator, NamedTuple
+from typing import Callable, Iterator, NamedTuple
+
+import metrics_page
 
 DOCS = Path(__file__).resolve().parent.parent
 COMMAND = "python3 docs/site/man_pages.py"
+FILLED: dict[str, Callable[[str], str]] = {
+    "docs/reference/metrics.md": metrics_page.fill,
+}
 
 
 class Target(NamedTuple):
@@ -212,16 +217,29 @@ def setting(found: re.Match[str]) -> str:
     return f"{found[1]}{default}\n\n{text[0] if unit else text[0].upper()}{text[1:].rstrip('.')}."
 
 
+def pages() -> Iterator[tuple[str, str]]:
+    """Yields the path and the text of each generated file."""
+    for path, fill in FILLED.items():
+        template = DOCS / "site/templates" / (Path(path).name + ".in")
+        notice = f"Do not edit: `{COMMAND}` makes this from {template.name} and the code."
+        try:
+            yield path, fill(template.read_text(encoding="utf-8").replace("@notice@", notice))
+        except ValueError as error:
+            sys.exit(f"{template}: {error}")
+    settings = set(re.findall(r"(?m)^\.It Sy (\S+)$", (DOCS / "man/cartwheel.cfg.5").read_text(encoding="utf-8")))
+    for source, target in TARGETS.items():
+        yield f"docs/reference/{target.file}", Page(DOCS / "man" / source, settings).markdown()
+
+
 def main() -> None:
     if sys.argv[1:] not in ([], ["--check"]):
         sys.exit(f"usage: {COMMAND} [--check]")
-    settings = set(re.findall(r"(?m)^\.It Sy (\S+)$", (DOCS / "man/cartwheel.cfg.5").read_text(encoding="utf-8")))
-    for source, target in TARGETS.items():
-        page, text = DOCS / "reference" / target.file, Page(DOCS / "man" / source, settings).markdown()
+    for path, text in pages():
+        file = DOCS.parent / path
         if not sys.argv[1:]:
-            page.write_text(text, encoding="utf-8")
-        elif not page.exists() or page.read_text(encoding="utf-8") != text:
-            print(f"docs/reference/{target.file} differs from docs/man/{source}: run `{COMMAND}`")
+            file.write_text(text, encoding="utf-8")
+        elif not file.exists() or file.read_text(encoding="utf-8") != text:
+            print(f"{path} is stale: run `{COMMAND}`")
 
 
 if __name__ == "__main__":

@@ -209,11 +209,13 @@ static bool s_write_metrics (follow_export_t *self)
         return true;
     int rc = atomic_file_open (&output, path, ATOMIC_FILE_PUBLIC, why);
     if (rc == 0) {
-        s_print_metric (self, output.file, METRIC, "The backup has all writes before this time.",
+        s_print_metric (self, output.file, METRIC,
+                        "The backup has all writes before this time. If a file is corrupt, this is "
+                        "the latest restore point (backups.md#corruption-in-the-backup).",
                         self->complete_ms);
         if (self->damage_ms > 0)
             s_print_metric (self, output.file, DAMAGE_METRIC,
-                            "A damaged or missing file was last found at this time.",
+                            "When the backup last found a corrupt or missing file.",
                             self->damage_ms);
         rc = atomic_file_commit (&output, "", false, why);
     }

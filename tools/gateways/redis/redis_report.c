@@ -17,51 +17,49 @@ typedef struct {
     size_t offset;
     const char *section, *name; /* in INFO */
     const char *metric;         /* after cartwheel_redis_; seconds are kept as microseconds */
-    const char *help;
+    const char *help; /* also in docs/reference/metrics.md, by docs/site/metrics_page.py */
 } figure_t;
 
 static const figure_t s_figures[] = {
     {AT (connections), "clients", "connected_clients", "connections", "Open connections."},
-    {AT (held_bytes), "memory", "used_memory", "held_bytes", "Requests and replies in memory."},
+    {AT (held_bytes), "memory", "used_memory", "held_bytes", "Memory for requests and replies."},
     {AT (accepted), "stats", "total_connections_received", "connections_accepted_total",
-     "Connections that were accepted."},
+     "Connections accepted."},
     {AT (rejected), "stats", "rejected_connections", "connections_rejected_total",
-     "Connections that were refused, because too many were open."},
+     "Connections rejected, because 10,000 were open or `ulimit -n` was reached."},
     {AT (evicted), "stats", "evicted_clients", "connections_evicted_total",
-     "Connections that were closed to free memory."},
+     "Connections closed to keep `held_bytes` below 256 MiB, or 16 MiB for clients that have not "
+     "logged in."},
     {AT (malformed), "stats", "protocol_errors", "protocol_errors_total",
-     "Requests that were malformed or too large."},
-    {AT (wrong_passwords), "stats", "wrong_passwords", "wrong_passwords_total",
-     "Logins with a wrong user or password."},
-    {AT (commands), "stats", "total_commands_processed", "commands_total",
-     "Commands that were answered."},
+     "Malformed or oversized requests."},
+    {AT (wrong_passwords), "stats", "wrong_passwords", "wrong_passwords_total", "Failed logins."},
+    {AT (commands), "stats", "total_commands_processed", "commands_total", "Commands answered."},
     {AT (command_us), "stats", "total_commands_usec", "command_seconds_total",
-     "Time from the arrival of those commands to their replies."},
+     "Total time from the commands' arrival to their replies."},
     {AT (refused), "stats", "refused_commands", "refused_total",
-     "Commands that the gateway does not serve, only with an option, or beyond a limit."},
+     "Commands rejected with `NOPERM` (redis.md#refusals)."},
     {AT (unavailable), "stats", "unavailable_commands", "unavailable_total",
      "Commands that failed because too few nodes answered."},
     {AT (overloaded), "stats", "overloaded_commands", "overloaded_total",
-     "Commands that were refused, because they had waited too long for a busy cluster."},
+     "Commands rejected after a long wait (redis.md#overload)."},
     {AT (abandoned), "stats", "abandoned_commands", "abandoned_total",
-     "Writes that were dropped, because they had waited too long and their client had gone."},
+     "Waiting writes that were dropped, because their client had hung up."},
     {AT (unknown), "stats", "unknown_outcomes", "unknown_total",
-     "Commands whose write may or may not have been stored."},
+     "Commands with an unknown outcome."},
     {AT (merged), "stats", "merged_commands", "merged_commands_total",
-     "Commands that were served without a majority of their key's owners, or undecided."},
+     "Commands served by merging, usually for lack of a majority, or by owners that were catching "
+     "up (redis.md#without-a-majority)."},
     {AT (resent), "stats", "resent_writes", "resent_writes_total",
-     "Writes that were not decided, and were sent again because a try got no answer."},
+     "Unconditional writes that were retried, because an attempt got no answer."},
     {AT (spared), "stats", "spared_renewals", "spared_renewals_total",
-     "Renewals that --lazy-renewal has answered from a read."},
-    {AT (batches), "stats", "rounds", "rounds_total", "Reads of a key for its waiting commands."},
-    {AT (writes), "stats", "round_writes", "writes_total", "Writes that those rounds sent."},
+     "TTL refreshes that were answered from a read (redis.md#lazy-renewals)."},
+    {AT (batches), "stats", "rounds", "rounds_total", "Reads sent to the nodes."},
+    {AT (writes), "stats", "round_writes", "writes_total", "Writes sent to the nodes."},
     {AT (conflicts), "stats", "round_conflicts", "conflicts_total",
-     "Decided writes that another writer has defeated."},
+     "Linearizable writes that failed because another client wrote first "
+     "(redis.md#locks-and-limits). If it nears `writes_total`, many clients write one key."},
     {AT (turns), "stats", "round_turns", "turns_total",
-     "Turns that the gateway has got on keys that others write too."},
-    {AT (guesses), "stats", "round_guesses", "guesses_total", "Always 0 since release 0.9.0."},
-    {AT (guesses), "stats", "round_wrong_guesses", "wrong_guesses_total",
-     "Always 0 since release 0.9.0."},
+     "Leases taken to write a key that other gateways write too (redis.md#a-hot-key)."},
     {0},
 };
 
@@ -163,11 +161,16 @@ static void s_write_label (const char *start, bytes_t value, buffer_t *text)
     buffer_print (text, "\"");
 }
 
+static void s_write_head (const char *name, const char *help, buffer_t *text)
+{
+    buffer_print (text, "# HELP cartwheel_redis_%s %s\n# TYPE cartwheel_redis_%s %s\n", name, help,
+                  name, strstr (name, "_total") ? "counter" : "gauge");
+}
+
 /*  By these labels, the alerts leave out what `cartwheel web` says of the same gateway. */
 static void s_write_identity (const service_t *service, buffer_t *text)
 {
-    buffer_print (text, "# HELP cartwheel_redis_info Always 1, with the gateway's names.\n"
-                        "# TYPE cartwheel_redis_info gauge\n");
+    s_write_head ("info", "Always 1, with the labels `gateway` and `machine`.", text);
     s_write_label ("cartwheel_redis_info{gateway", service->identity.address, text);
     s_write_label (",machine", service->identity.name, text);
     buffer_print (text, "} 1\n");
@@ -178,24 +181,23 @@ static void s_write_metrics (const service_t *service, buffer_t *text)
     s_write_identity (service, text);
     for (const figure_t *figure = s_figures; figure->name; figure++) {
         const char *name = figure->metric;
-        buffer_print (text, "# HELP cartwheel_redis_%s %s\n", name, figure->help);
-        buffer_print (text, "# TYPE cartwheel_redis_%s %s\n", name,
-                      strstr (name, "_total") ? "counter" : "gauge");
+        s_write_head (name, figure->help, text);
         buffer_print (text, "cartwheel_redis_%s %.15g\n", name,
                       (double) s_value (service, figure) / (strstr (name, "_seconds") ? 1e6 : 1));
     }
     slow_log_write_histogram (&service->slow_log, service->figures.commands,
                               service->figures.command_us, text);
-    const char *name = "cartwheel_redis_refused_commands_total";
     const refused_command_t *refused = service->refusals.commands;
-    buffer_print (text, "# HELP %s Refusals by command.\n# TYPE %s counter\n", name, name);
+    const char *name = "refused_commands_total";
+    s_write_head (name, "Commands rejected with `NOPERM`, by the label `command`.", text);
     for (size_t i = 0; i < service->refusals.count; i++)
-        buffer_print (text, "%s{command=\"%s\"} %" PRIu64 "\n", name, refused[i].name,
-                      refused[i].count);
-    name = "cartwheel_redis_certificate_expiry_timestamp_seconds";
-    buffer_print (text, "# HELP %s When its certificate expires.\n# TYPE %s gauge\n", name, name);
+        buffer_print (text, "cartwheel_redis_%s{command=\"%s\"} %" PRIu64 "\n", name,
+                      refused[i].name, refused[i].count);
+    name = "certificate_expiry_timestamp_seconds";
+    s_write_head (name, "When the TLS certificate in use expires; not in `INFO`.", text);
     if (service->tls->enabled)
-        buffer_print (text, "%s %" PRIu64 "\n", name, service->tls->expiry_ms / 1000);
+        buffer_print (text, "cartwheel_redis_%s %" PRIu64 "\n", name,
+                      service->tls->expiry_ms / 1000);
 }
 
 /*  Returns the status code. */

@@ -2,6 +2,8 @@
  *
  *  Metrics use base units (seconds, bytes) and the label `node`; counters end with _total. A node
  *  that does not reply has only cartwheel_node_up and _refuses, so its other series end.
+ *
+ *  docs/site/metrics_page.py copies the sentences that follow each name into the manual.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -42,87 +44,101 @@ typedef struct {
 
 static const metric_t s_metrics[] = {
     {"node_ready", false, STATUS (ready),
-     "Whether the node is a member whose slots all answer reads."},
-    {"node_uptime_seconds", false, STATUS (uptime), "Time since the node's process started."},
-    {"ring_version", false, STATUS (version), "Version of the ring that the node knows."},
+     "Whether the node is a member, and can answer reads for all its slots (partition replicas)."},
+    {"node_uptime_seconds", false, STATUS (uptime), "Time since the node started."},
+    {"ring_version", false, STATUS (version), "Rises whenever a slot changes its owner."},
     {"second_cluster", false, STATUS (second_cluster),
-     "Whether this cluster and another one of its name claim the same address."},
-    {"replicas", false, STATUS (n), "The fewest slots that a partition has: the cluster's n."},
-    {"replicas_wanted", false, STATUS (replicas), "The n that all partitions are to have."},
-    {"replicas_steps", false, STATUS (steps), "Slots that have yet to open or close for that n."},
-    {"partitions_unreadable", false, STATUS (unreadable),
-     "Partitions whose keys cannot be read through the node: too few owners answer."},
-    {"partitions_unwritable", false, STATUS (unwritable),
-     "Partitions whose keys cannot be written through the node: too few nodes take them."},
+     "Whether this cluster and another of its name claim the same address "
+     "(recovery.md#two-clusters-of-one-name)."},
+    {"replicas", false, STATUS (n), "The present `n`: the fewest replicas that a partition has."},
+    {"replicas_wanted", false, STATUS (replicas), "The `n` that an operator has asked for."},
+    {"replicas_steps", false, STATUS (steps),
+     "Slots yet to be added or dropped for a change of `n`. If it does not fall, `cartwheel "
+     "replicas N` says why."},
+    {"partitions_unreadable", false, STATUS (unreadable), "Partitions that the node cannot read."},
+    {"partitions_unwritable", false, STATUS (unwritable), "Partitions that the node cannot write."},
     {"partitions_undecidable", false, STATUS (undecidable),
-     "Partitions whose conditional writes fail through the node: too few owners can vote."},
+     "Partitions whose conditional writes fail."},
     {"reads_spare_nodes", false, STATUS (spare_reads),
-     "How many more nodes may fail, whichever they are, before some key cannot be read."},
+     "How many more nodes can fail before some reads fail."},
     {"writes_spare_nodes", false, STATUS (spare_writes),
-     "How many more nodes may fail, whichever they are, before some key cannot be written."},
+     "How many more nodes can fail before some writes fail."},
     {"votes_spare_nodes", false, STATUS (spare_votes),
-     "How many more nodes may fail, whichever they are, before some conditional write fails."},
-    {"gets_total", true, STATS (gets), "Requests get that the node coordinated."},
-    {"puts_total", true, STATS (puts), "Requests put that the node coordinated."},
-    {"deletes_total", true, STATS (deletes), "Requests delete that the node coordinated."},
-    {"adds_total", true, STATS (adds), "Requests add that the node coordinated."},
+     "How many more nodes can fail before some conditional writes fail."},
+    {"gets_total", true, STATS (gets), "Get requests."},
+    {"puts_total", true, STATS (puts), "Put requests."},
+    {"deletes_total", true, STATS (deletes), "Delete requests."},
+    {"adds_total", true, STATS (adds), "Increment requests."},
     {"known_resends_total", true, STATS (known_resends),
-     "Resent writes that the node did not store a second time."},
+     "Retried writes that were not stored twice (consistency.md#retries)."},
     {"resend_window_seconds", false, STATS (resend_window),
-     "The age of the oldest write that the node remembers for its resends."},
-    {"expired_values_total", true, STATS (expired), "Values removed here after their ttl."},
-    {"expiring_keys", false, STATS (expiring), "Keys here that have a value with a ttl."},
+     "Age of the oldest write remembered for retries, at most 60. Less under a steady load means "
+     "that memory is short."},
+    {"expired_values_total", true, STATS (expired), "Expired values that were removed."},
+    {"expiring_keys", false, STATS (expiring), "Keys that expire, or have a value that expires."},
     {"expiry_blocked", false, STATUS (expiry_waits),
-     "Whether expired values stay here because a member is down."},
-    {"not_found_total", true, STATS (not_found), "Gets of keys without a live value."},
-    {"conflicts_total", true, STATS (conflicts), "Gets that answered more than one value."},
-    {"read_repairs_total", true, STATS (read_repairs), "Replicas mended after a get."},
-    {"hints_stored_total", true, STATS (hints_stored), "Hints taken for unreachable owners."},
-    {"hints_delivered_total", true, STATS (hints_delivered), "Hints handed to their owners."},
+     "Whether expired values cannot be purged, because a member is down."},
+    {"not_found_total", true, STATS (not_found), "Gets of keys without a value."},
+    {"conflicts_total", true, STATS (conflicts),
+     "Gets that found siblings. If it keeps rising, an application writes without a context, or "
+     "does not merge siblings."},
+    {"read_repairs_total", true, STATS (read_repairs), "Replicas that a get has repaired."},
+    {"hints_stored_total", true, STATS (hints_stored), "Hints stored."},
+    {"hints_delivered_total", true, STATS (hints_delivered), "Hints delivered."},
     {"hints_refused_total", true, STATS (hints_refused),
-     "Writes for unreachable owners that were not kept, for limits/hints was reached."},
+     "Hints that were not stored, because `limits/hints` was reached."},
     {"anti_entropy_exchanges_total", true, STATS (anti_entropy_exchanges),
      "Comparisons of a partition with another owner."},
     {"anti_entropy_repairs_total", true, STATS (anti_entropy_repairs),
-     "Keys mended by such comparisons."},
-    {"received_bytes_total", true, STATS (bytes_in), "Bytes of requests from clients."},
-    {"sent_bytes_total", true, STATS (bytes_out), "Bytes of replies to clients."},
-    {"hints", false, STATS (hints), "Hints that wait here for other nodes."},
-    {"hint_oldest_seconds", false, STATS (hint_oldest), "Age of the oldest of them."},
-    {"hints_full", false, STATS (hints_full), "Whether limits/hints is reached."},
-    {"keys", false, STATS (keys), "Keys that the node holds, an estimate."},
-    {"tombstones", false, STATS (tombstones), "Deleted keys that are not purged yet."},
+     "Keys that anti-entropy has repaired."},
+    {"received_bytes_total", true, STATS (bytes_in), "Traffic from clients."},
+    {"sent_bytes_total", true, STATS (bytes_out), "Traffic to clients."},
+    {"hints", false, STATS (hints), "Writes that the node keeps for unreachable nodes."},
+    {"hint_oldest_seconds", false, STATS (hint_oldest), "Age of the oldest hint."},
+    {"hints_full", false, STATS (hints_full), "Whether `limits/hints` is reached."},
+    {"keys", false, STATS (keys), "Estimated number of keys on the node."},
+    {"tombstones", false, STATS (tombstones),
+     "Deleted keys that await their purge (disk-space.md#space-of-deleted-keys)."},
     {"purge_overdue_seconds", false, STATUS (purge_overdue),
-     "How long expired or deleted keys here have been overdue for their purge."},
-    {"transfers", false, STATS (transfers), "Slots on the move or being rebuilt here."},
+     "How late the purge of expired or deleted keys is (disk-space.md#purges-that-are-overdue)."},
+    {"transfers", false, STATS (transfers), "Slots being moved or rebuilt on the node."},
     {"peers_up", false, STATS (peers_up), "Other members that the node reaches."},
-    {"peers_down", false, STATS (peers_down), "Other members that the node does not reach."},
+    {"peers_down", false, STATS (peers_down), "Members that the node cannot reach."},
     {"requests_in_flight", false, STATS (in_flight), "Requests in progress."},
     {"requests_in_flight_limit", false, STATS (in_flight_limit),
-     "How many there may be before new ones are refused."},
+     "Requests allowed at a time: `limits/in_flight`, or fewer during an overload."},
     {"background_allowance", false, STATS (allowance),
-     "How much background work may do now, of 64."},
+     "Throttle level of background work, from 1 (slowest) to 64 "
+     "(operations.md#throttling-background-work)."},
     {"background_paused", false, STATS (paused),
-     "Kinds of background work that an operator has paused here."},
+     "Kinds of background work (hints, transfers, anti-entropy) that an operator has paused."},
     {"memory_bytes", false, STATS (rss), "Resident memory of the node's process."},
-    {"cache_hits_total", true, STATS (cache_hits), "Pages that were found in store/cache."},
-    {"cache_misses_total", true, STATS (cache_misses), "Pages that were read into store/cache."},
-    {"cache_size_bytes", false, STATS (cache_size), "What store/cache may take."},
-    {"cache_used_bytes", false, STATS (cache_used), "What it takes now, an estimate."},
+    {"cache_hits_total", true, STATS (cache_hits), "Pages and records found in the cache."},
+    {"cache_misses_total", true, STATS (cache_misses),
+     "Pages not found in the cache. If it rises while disk waits do not, a larger `store/cache` "
+     "saves CPU time."},
+    {"cache_size_bytes", false, STATS (cache_size), "The cache's size limit, `store/cache`."},
+    {"cache_used_bytes", false, STATS (cache_used), "The cache's estimated size."},
     {"disk_waits_total", true, STATS (disk_waits),
-     "Reads and writes of a key that waited for a page from the disk."},
-    {"disk_waiting", false, STATS (disk_waiting), "Those that wait now."},
+     "Reads and writes that waited for a page from disk. If nearly all do, the keys in use do not "
+     "fit in memory (sizing.md)."},
+    {"disk_waiting", false, STATS (disk_waiting),
+     "Reads and writes that wait for the disk now. Hundreds mean that the disk or the CPU is at "
+     "its limit."},
     {"disk_stalls_total", true, STATS (disk_stalls),
-     "Times that all requests waited with one, because its pages did not stay in memory."},
-    {"disk_used_bytes", false, STATS (disk), "What the node's data folder takes."},
-    {"disk_free_bytes", false, STATS (disk_free), "What is left on its file system."},
-    {"disk_full", false, STATS (disk_full), "Whether the node takes no writes for want of room."},
+     "Disk reads that held up all other requests. If it rises, give the node more memory."},
+    {"disk_used_bytes", false, STATS (disk), "Size of the data directory."},
+    {"disk_free_bytes", false, STATS (disk_free), "Free space on the data directory's disk."},
+    {"disk_full", false, STATS (disk_full),
+     "Whether the node rejects puts and increments, because its disk is full."},
     {"near_limit_writes_total", true, STATUS (near_limit),
-     "Writes that have grown a key to 80 % of a limit or more."},
+     "Writes that have grown a key to 80 % of a limit or more (protocol.md#fields)."},
     {"scrub_end_timestamp_seconds", false, STATUS (scrubbed),
-     "When the node last finished reading all its pages."},
+     "When the last scrub ended, or 0 before the first. Scrubs should be less than twice "
+     "`store/scrub` apart (recovery.md#scrubs)."},
     {"aside_folders", false, STATUS (asides),
-     "Damaged or outdated stores that the node has set aside, and keeps in its data folder."},
+     "Corrupt or outdated directories that the node keeps quarantined "
+     "(recovery.md#quarantined-data)."},
 };
 
 static void s_head (FILE *out, const char *name, const char *type, const char *help)
@@ -190,7 +206,10 @@ static bytes_t s_region (const poller_t *poller, bytes_t name)
 static void s_up (const scrape_t *self)
 {
     FILE *out = self->out;
-    s_head (out, "node_up", "gauge", "Whether the node, its peer port and its disk answer.");
+    s_head (
+        out, "node_up", "gauge",
+        "Whether the node has answered within 3 s, and its peer port and disk work. It has the "
+        "label `machine` if replicas are spread over at least `n` machines (members.md#machines).");
     bool names_machines = s_names_machines (self->view);
     for (size_t i = 0; i < self->nodes.count; i++) {
         const target_t *target = self->nodes.items[i].target;
@@ -208,7 +227,8 @@ static void s_up (const scrape_t *self)
 static void s_refuses (const scrape_t *self)
 {
     s_head (self->out, "node_refuses", "gauge",
-            "Whether the node runs, but refuses the dashboard's credentials.");
+            "Whether the node runs, but rejects the credentials of `cartwheel web`. "
+            "`cartwheel_node_up` is then 0.");
     for (size_t i = 0; i < self->nodes.count; i++) {
         const target_t *target = self->nodes.items[i].target;
         s_sample (self->out, "node_refuses", target);
@@ -219,7 +239,7 @@ static void s_refuses (const scrape_t *self)
 static void s_info (const scrape_t *self)
 {
     const target_t *target;
-    s_head (self->out, "node_info", "gauge", "Always 1, with the version of the node's program.");
+    s_head (self->out, "node_info", "gauge", "Always 1, with the label `version`.");
     for (size_t i = 0; (target = s_each (self, &i));) {
         if (!HAS (ping_reply, &target->pong.ping, version))
             continue;
@@ -247,7 +267,8 @@ static void s_metric (const scrape_t *self, const metric_t *metric)
 static void s_clocks (const scrape_t *self)
 {
     s_head (self->out, "clock_offset_seconds", "gauge",
-            "How far the node's clock is ahead of the median of all; negative: behind.");
+            "How far the node's clock is ahead of the members' median. Of two nodes, one wrong "
+            "clock gives both an offset.");
     for (size_t i = 0; i < self->nodes.count; i++) {
         const observed_node_t *node = &self->nodes.items[i];
         if (!node->has_clock_offset || !poller_answers (node->target))
@@ -261,8 +282,10 @@ static void s_overloads (const scrape_t *self)
 {
     static const char *const resources[] = {"cpu", "disk", "link"};
     const target_t *target;
-    s_head (self->out, "node_overloaded", "gauge",
-            "Whether the node refuses requests, because the resource is short.");
+    s_head (
+        self->out, "node_overloaded", "gauge",
+        "Whether the node has rejected requests within 5 s. The label `resource` is `cpu`, `disk`, "
+        "or `link` (the network between nodes). `link` also sets `cpu`, so look at `link` first.");
     for (size_t i = 0; (target = s_each (self, &i));) {
         const member_status_t *own = node_view_own (poller_status (target));
         for (size_t k = 0; k < sizeof resources / sizeof *resources; k++) {
@@ -280,13 +303,16 @@ static void s_regions (const scrape_t *self)
     static const struct {
         const char *name, *help;
     } metrics[] = {
-        {"region_replicas", "Replicas that each key has in the region."},
+        {"region_replicas", "The region's number of replicas."},
         {"region_nodes", "Members in the region."},
-        {"region_reachable", "Those that are reachable."},
-        {"region_can_lose", "Whether another region has all its replicas ready."},
-        {"region_needed_for_locks", "Whether conditional writes fail without it."},
+        {"region_reachable", "Reachable members in the region."},
+        {"region_can_lose", "Whether the cluster can lose this region, because another has all "
+                            "data (regions.md#the-cost-of-a-loss)."},
+        {"region_needed_for_locks",
+         "Whether conditional writes would stop without this region (regions.md#locks)."},
         {"region_lag_seconds", "Age of the oldest write that the region may lack."},
-        {"region_lag_known", "Whether each node of the other regions has reported it."},
+        {"region_lag_known",
+         "Whether all nodes of the other regions answer. If not, the true lag can be larger."},
     };
     region_rows_t rows =
         self->view ? region_report_merge (self->view, &self->replies) : (region_rows_t){0};
@@ -310,7 +336,8 @@ static void s_backups (const scrape_t *self)
 {
     follower_status_list_t rows = follower_note_merge (&self->replies);
     s_head (self->out, "backup_lag_seconds", "gauge",
-            "Age of the oldest write that the backup may lack.");
+            "Age of the oldest write that the backup might lack, or a billion until all keys are "
+            "copied once. The labels are `backup` and `folder`.");
     for (size_t i = 0; i < rows.count; i++) {
         const follower_status_t *row = &rows.items[i];
         s_begin (self->out, "backup_lag_seconds", "backup", row->name);
@@ -330,20 +357,23 @@ static void s_gateways (const scrape_t *self)
         double unit;
         const char *help;
     } metrics[] = {
-        {"gateway_requests_total", GATEWAY (requests), 1,
-         "Commands or requests that it has answered."},
+        {"gateway_requests_total", GATEWAY (requests), 1, "Commands or HTTP requests answered."},
         {"gateway_errors_total", GATEWAY (errors), 1,
-         "Those that it or the cluster could not serve."},
-        {"gateway_latency_seconds", GATEWAY (p99), 1e6, "The p99 of its last report, or 0."},
+         "Redis commands that got `NOPERM`, `TRYAGAIN` or an unknown outcome, or HTTP statuses "
+         "from 500."},
+        {"gateway_latency_seconds", GATEWAY (p99), 1e6, "The p99 latency in the last 2 s, or 0."},
         {"gateway_overloaded_total", GATEWAY (overloaded), 1,
-         "Redis commands that had waited too long."},
-        {"gateway_refused_total", GATEWAY (refused), 1, "Redis commands that it does not serve."},
+         "Redis commands rejected after a long wait."},
+        {"gateway_refused_total", GATEWAY (refused), 1, "Redis commands rejected with `NOPERM`."},
         {"gateway_merged_commands_total", GATEWAY (merged), 1,
-         "Redis commands that it has merged."},
+         "Redis commands served by merging (redis.md#without-a-majority)."},
         {"gateway_connections_rejected_total", GATEWAY (rejected), 1,
-         "Connections that met its limit."},
+         "New connections that met the gateway's limit, and were rejected, had to wait, or "
+         "replaced another."},
         {"gateway_certificate_expiry_timestamp_seconds", GATEWAY (certificate_expiry), 1e3,
-         "When its TLS certificate expires."},
+         "The earliest expiry in the TLS certificate chain in use "
+         "(security.md#tls-ssl-for-gateways-and-the-dashboard). The dashboard's "
+         "own has a `gateway` that begins with `web://`."},
     };
     gateway_status_list_t rows = gateway_note_merge (&self->replies);
     const listener_t *page = self->poller->page;
@@ -375,7 +405,8 @@ static void s_damage (const scrape_t *self)
     const bytes_t scheme = bytes_text ("backup://");
     gateway_status_list_t rows = gateway_note_merge_services (&self->replies);
     s_head (self->out, "backup_reported_damage_seconds", "gauge",
-            "When the backup has found a damaged or missing file, if within the last day.");
+            "When the backup found a corrupt or missing file, if within the last day. The labels "
+            "are `backup` and `machine`.");
     for (size_t i = 0; i < rows.count; i++) {
         const gateway_status_t *row = &rows.items[i];
         if (row->damaged == 0 || !bytes_begin (row->address, scheme))
@@ -403,7 +434,8 @@ static void s_cpu (const scrape_t *self)
 static void s_errors (const scrape_t *self)
 {
     const target_t *target;
-    s_head (self->out, "errors_total", "counter", "Replies that were neither ok nor not_found.");
+    s_head (self->out, "errors_total", "counter",
+            "Failed requests, by their `status` (protocol.md#3-replies).");
     for (size_t i = 0; (target = s_each (self, &i));) {
         const errors_t *errors = &poller_stats (target)->errors;
         for (record_field_t field = {&errors_schema, 0}; field.index < errors_schema.count;
@@ -449,10 +481,13 @@ static void s_latency (const scrape_t *self)
     static const figure_t ops[] = {
         OP_FIGURES (get), OP_FIGURES (put), OP_FIGURE (settle, p50), OP_FIGURE (settle, p99), {0}};
     static const figure_t waits[] = {DISK_FIGURE (p50), DISK_FIGURE (p99), DISK_FIGURE (p999), {0}};
-    s_figures (self, "latency_seconds",
-               "Time of requests over the node's last interval, 0 where there were none.", ops);
+    s_figures (
+        self, "latency_seconds",
+        "Time from a request's arrival to its reply, over the last `monitor/interval`; 0 if idle.",
+        ops);
     s_figures (self, "disk_wait_seconds",
-               "Time of waits for the disk over the node's last interval, 0 where there were none.",
+               "How long requests waited for the disk, and for a CPU, in the last "
+               "`monitor/interval`; 0 if none did. The label `figure` is `p50`, `p99` or `p999`.",
                waits);
 }
 
@@ -483,7 +518,7 @@ static void s_spreads (const scrape_t *self)
 {
     const target_t *target;
     s_head (self->out, "request_duration_seconds", "histogram",
-            "Time of requests since the node's process started.");
+            "Histogram of the requests' latency since the node's start.");
     for (size_t i = 0; (target = s_each (self, &i));)
         for (size_t op = 0; op < poller_stats (target)->spreads.count; op++)
             s_spread (self->out, target, &poller_stats (target)->spreads.items[op]);

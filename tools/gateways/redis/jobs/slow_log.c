@@ -228,7 +228,7 @@ void slow_log_write_histogram (const slow_log_t *self, uint64_t count, uint64_t 
                                buffer_t *text)
 {
     uint64_t below = 0;
-    buffer_print (text, "# HELP " METRIC " Time from the arrival of a command to its reply.\n");
+    buffer_print (text, "# HELP " METRIC " Histogram of the commands' latency.\n");
     buffer_print (text, "# TYPE " METRIC " histogram\n");
     for (size_t i = 0; i < SLOW_LOG_BUCKETS_COUNT; i++) {
         below += self->buckets[i];
