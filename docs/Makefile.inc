@@ -18,9 +18,13 @@ EXTRA_DIST += \
 	%D%/site/build.py \
 	%D%/site/c_source.py \
 	%D%/site/client_pages.py \
+	%D%/site/commands_page.py \
+	%D%/site/limits_page.py \
 	%D%/site/man_pages.py \
 	%D%/site/metrics_page.py \
 	%D%/site/mkdocs.yml \
+	%D%/site/roff.py \
+	%D%/site/settings_pages.py \
 	%D%/site/templates \
 	%D%/site/theme \
 	%D%/tail.svg

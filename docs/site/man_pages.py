@@ -13,12 +13,19 @@ import sys
 from pathlib import Path
 from typing import Callable, Iterator, NamedTuple
 
+import commands_page
+import limits_page
 import metrics_page
+import settings_pages
 
 DOCS = Path(__file__).resolve().parent.parent
 COMMAND = "python3 docs/site/man_pages.py"
 FILLED: dict[str, Callable[[str], str]] = {
     "docs/reference/metrics.md": metrics_page.fill,
+    "docs/reference/limits.md": limits_page.fill,
+    "docs/man/cartwheel.cfg.5": settings_pages.fill_manual,
+    "docs/man/cartwheel.1": commands_page.fill,
+    "config/node.cfg": settings_pages.fill_example,
 }
 
 
@@ -203,18 +210,17 @@ class Page:
                 elif self.literal:
                     self.add(unescape(line))
                 else:
-                    self.text(prose(line))
+                    parts = re.split(r"\\\(oq(.*?)\\\(cq", line)  # Quoted words are at the odd places.
+                    self.text("".join(self.marked("Sy", unescape(part)) if i % 2 else prose(part) for i, part in enumerate(parts)))
             except ValueError as error:
                 sys.exit(f"{self.source}:{number}: {error} to {Path(__file__).name}")
-        return re.sub(r"(?ms)(^### [a-z]+/\w+\n\n)(?!#)(.*?)(?=\n\n#)", setting, "\n".join(self.lines).rstrip() + "\n")
+        return re.sub(r"(?m)(^### [a-z]+/\w+\n\n)\((.*?)\) ", setting, "\n".join(self.lines).rstrip() + "\n")
 
 
 def setting(found: re.Match[str]) -> str:
-    """In cartwheel.cfg.5 a setting begins with `required;`, or with its default in parentheses."""
-    default, text = re.split(r"(?<=^required);\s|\)\s", found[2], maxsplit=1)
-    default = "**Required.**" if default == "required" else f"**Default:** {default[1:]}"
-    unit = text.startswith(("ms", "s "))
-    return f"{found[1]}{default}\n\n{text[0] if unit else text[0].upper()}{text[1:].rstrip('.')}."
+    """In cartwheel.cfg.5 a setting begins with its default and its range, in parentheses."""
+    head = "**Required.**" if found[2] == "required" else "**Default:** " + found[2].replace("; ", ". **Range:** ") + "."
+    return f"{found[1]}{head}\n\n"
 
 
 def pages() -> Iterator[tuple[str, str]]:

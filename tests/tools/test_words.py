@@ -110,41 +110,9 @@ class Complaints(harness.Case):
             self.assertEqual(said, file.read(), "other sentences than in the file; WRITE=1 takes them up")
 
 
-def with_options(section, table):
-    """A section of the manual page, with the options that --help prints in `table`. Each gets its first sentence from there, and
-    keeps the further ones that the page has."""
-    listed = re.search(r"(?m)^\.Bl -tag -width Ds\n(\.It Fl .*\n(?:(?!\.El).*\n)*)\.El\n", section)
-    notes = dict(re.findall(r"(?m)^\.It Fl (\S+).*\n(?:.*\n)*?.*\.\n((?:(?!\.It ).*\n)*)", listed[1] if listed else ""))
-    entries = ""
-    for name, value, said in re.findall(r"(?m)^  -(-\S+)(?: ([A-Z]\S*))? (.*(?:\n   .*)*)", table):
-        said = " ".join(said.split()).replace("\\", "\\e").replace("--", "\\-\\-")
-        said = re.sub("`(.*?)`", r"\\(oq\1\\(cq", said)
-        entries += ".It Fl %s%s\n%s.\n%s" % (name, value and " Ar " + value, said[0].upper() + said[1:], notes.get(name, ""))
-    entries = entries and ".Bl -tag -width Ds\n%s.El\n" % entries
-    return section.replace(listed[0], entries) if listed else section + entries
-
-
 class Manual(harness.Case):
-    """The manual's lists of options, log messages and Redis commands, against the sources."""
+    """The manual's lists of log messages and Redis commands, against the sources."""
     options = None
-
-    def test_the_manual_page_has_the_options_of_the_tables(self):
-        def helped(*command):
-            return subprocess.run([os.path.join(BUILD, "cartwheel"), *command, "--help"], stdout=subprocess.PIPE, text=True,
-                                  check=True, timeout=RUN_SECONDS).stdout.split("Options of all commands:")
-
-        path = Path(SOURCE, "docs/man/cartwheel.1")
-        commands, common = helped()
-        made, named = "", set()
-        for section in re.split(r"(?m)^(?=\.It Cm |\.El\n\.S[sh] (?!ENVIRONMENT)|\.Sh OPTIONS|\.Sh ENVIRONMENT)", path.read_text(encoding="utf-8")):
-            if section.startswith(".It Cm "):
-                named.add(section.split()[2])
-                section = with_options(section, helped(section.split()[2])[0].partition("\nOptions:\n")[2].partition("\nExample:")[0])
-            made += with_options(section, common) if section.startswith(".Sh OPTIONS") else section
-        self.assertEqual(named, set(re.findall(r"(?m)^  ([a-z]+) ", commands)))
-        if os.environ.get("WRITE"):
-            path.write_text(made, encoding="utf-8")
-        self.assertEqual(made, path.read_text(encoding="utf-8"), "other options than in --help; WRITE=1 takes them up")
 
     def test_it_has_each_redis_command(self):
         sources = "".join(path.read_text(encoding="utf-8") for path in Path(SOURCE, "tools/gateways/redis").rglob("on_*.c"))

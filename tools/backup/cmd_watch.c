@@ -40,11 +40,10 @@ const command_t command_watch = {
     .name = "watch",
     .synopsis = "[PREFIX]",
     .summary = "Print keys as they change",
-    .help =
-        "Each line is a key as in an export to JSON Lines, or {\"key\":KEY,\"deleted\":true}. It "
-        "has the key's latest state, so several quick writes may give one line. A key that changes "
-        "and changes back gets a line too. The line "
-        "{\"gap\":true} says that changes may have been missed. Ctrl-C ends the command.",
+    .help = "Each line is a key as in an export to JSON Lines, or {\"key\":KEY,\"deleted\":true}. "
+            "It has the key's latest state, so quick writes may share a line, even if they undo "
+            "each other. The line {\"gap\":true} says that changes may have been missed. Ctrl-C "
+            "ends the command.",
     .example = "  cartwheel watch cart:\n",
     .options = s_options,
     .max_arguments = 1,

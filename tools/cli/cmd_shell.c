@@ -274,10 +274,11 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 const command_t command_shell = {
     .name = "shell",
     .summary = "Run commands interactively",
-    .help = "Type one command per line, without the word `cartwheel`. Options of the shell apply "
+    .help = "Type one command per line, without `cartwheel`. Options of the shell apply "
             "to every command. Tab completes commands and keys. Put quotes around text with "
             "spaces. A JSON object or array needs none, and is stored as typed. Inside double "
-            "quotes, \\\" is a quote; in such text, \\\\ is a backslash. Lines that begin with `#` "
+            "quotes, \\\" is a quote; in such text, \\\\ is a backslash. Other backslashes are "
+            "literal. Lines that begin with `#` "
             "are ignored; a comment cannot follow a command.\n\n"
             "With commands from a file or pipe, the shell continues after a failure, and exits "
             "with the highest status of any command. Ctrl-C stops it.",

@@ -28,8 +28,9 @@ void decided_print (const cw_result_t *result, json_t *json, FILE *file);
 
 /* ---- the option --if-unchanged ---- */
 
-#define DECIDED_OPTION \
-    "--if-unchanged", "TAG", "only if the key still has this tag of a decided get", .once = true
+#define DECIDED_OPTION                                                                   \
+    "--if-unchanged", "TAG", "only if the key still has this tag of a linearizable get", \
+        .once = true
 /*  Returns the option's tag as a view of `room`, or {0} if the option is absent or invalid. */
 cw_bytes_t decided_option (const options_t *options, decided_tag_t *room);
 /*  Returns a usage error if the option's value is not a tag, or else NULL. */

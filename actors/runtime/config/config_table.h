@@ -3,7 +3,7 @@
  *
  *  A row has the kind of its value, the bounds, the default in the words of the file, and the field
  *  of config_t. config_value.c reads a value by its row. config.c checks what concerns several
- *  rows.
+ *  rows. `python3 docs/site/man_pages.py` copies the rows into the manual and config/node.cfg.
  */
 #ifndef CARTWHEEL_CONFIG_TABLE_H
 #define CARTWHEEL_CONFIG_TABLE_H
@@ -33,6 +33,8 @@ typedef struct {
     const char *choices;      /* words with a space between them */
     const char *unit;         /* behind a number, or NULL */
     const char *example;      /* of an endpoint, and of a required value */
+    const char *default_note; /* the default in words, if it depends on other settings; or NULL */
+    const char *description;  /* for the manual; config/node.cfg has only its first line */
     uint64_t min;
     uint64_t max;
     size_t offset; /* in config_t */

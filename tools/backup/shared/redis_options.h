@@ -11,8 +11,8 @@
 #define REDIS_OPTIONS                                                                              \
     {"--live", .help = "with --redis, go on copying each change until SIGTERM or Ctrl-C"},         \
         {"--replace", .help = "with --redis, overwrite or delete the keys that the target has"},   \
-        {"--exclude-key", "KEY", .help = "with --redis, leave out this one key; may be repeated"}, \
-        {"--password", "FILE", "read the password of that Redis from FILE", .non_empty = true},    \
+        {"--exclude-key", "KEY", .help = "with --redis, leave out this one key; repeatable"},      \
+        {"--password", "FILE", "read that Redis's password from FILE", .non_empty = true},         \
         {"--user", "NAME", "log in to that Redis as this user", .non_empty = true},                \
     {                                                                                              \
         "--tls-name", "NAME", "expect this name in that Redis's certificate, instead of the host", \

@@ -97,12 +97,11 @@ static command_exit_t s_scrub (const options_t *options, cw_client_t *client)
 const command_t command_compact = {
     .name = "compact",
     .summary = "Free the disk space of deleted keys",
-    .help =
-        "The node rewrites its databases while it serves requests, and continues if you "
-        "interrupt the command. Give exactly one --node.\n\n"
-        "A node also compacts automatically when half of its data is deleted. A deleted key "
-        "takes about 310 bytes until its expiry time or the time in delete/grace has passed.\n\n"
-        "The command also compresses or expands all records, as store/compression says.",
+    .help = "The node rewrites its databases while it serves requests, and continues if you "
+            "interrupt the command. Give exactly one --node.\n\n"
+            "A node compacts automatically when half its data is deleted. A deleted key takes "
+            "about 310 bytes until its TTL or delete/grace has passed.\n\n"
+            "The command also compresses or expands all records, as store/compression says.",
     .example = "  cartwheel --node tcp://127.0.0.1:7201 compact\n",
     .single_node = true,
     .run = s_compact,
@@ -110,12 +109,11 @@ const command_t command_compact = {
 
 const command_t command_scrub = {
     .name = "scrub",
-    .summary = "Check a running node's disk for damaged pages",
-    .help = "The node reads all its pages while it serves requests, and continues if you "
-            "interrupt the command. Give exactly one --node.\n\n"
-            "The node rewrites a damaged page from memory if it can. Otherwise it salvages its "
-            "store, and the command exits with 3. A node also scrubs after each start, and then "
-            "weekly (the setting store/scrub).",
+    .summary = "Check a running node's disk for corrupt pages",
+    .help = "The node reads all its pages while it serves requests, and continues if you interrupt "
+            "the command. Give exactly one --node.\n\n"
+            "A corrupt page is rewritten from memory if possible. Otherwise the node salvages its "
+            "store, and the exit status is 3. The setting store/scrub schedules automatic scrubs.",
     .example = "  cartwheel --node tcp://127.0.0.1:7201 scrub\n",
     .single_node = true,
     .run = s_scrub,

@@ -70,13 +70,13 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 const command_t command_create = {
     .name = "create",
     .summary = "Create a new cluster",
-    .help = "A node that other machines can reach waits while its data folder is empty. Run this "
-            "command once, on the first node of a new cluster. If cluster/seeds is set, that is "
-            "the first seed, and all seeds must be running.\n\n"
-            "Never put it into a boot script: after a lost disk or a late mount, it could create "
-            "a second, empty cluster.\n\n"
-            "The exit status is 3 if the node is already in a cluster, knows of one with its "
-            "name, or lacks the answer of a seed. Nothing is changed then.",
+    .help = "A node that other machines can reach waits while its data directory is empty. Run "
+            "this command once, on the first node of a new cluster. If cluster/seeds is set, that "
+            "is the first seed, and all seeds must be running.\n\n"
+            "Never put it into a boot script: after a lost disk or a late mount, it could create a "
+            "second, empty cluster.\n\n"
+            "Exits with 3 if the node is already in a cluster, knows of one with its name, or "
+            "lacks the answer of a seed. Nothing is changed then.",
     .example = "  cartwheel create\n",
     .json = true,
     .single_node = true,

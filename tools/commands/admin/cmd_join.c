@@ -63,16 +63,15 @@ const command_t command_join = {
     .name = "join",
     .synopsis = "[SEED]",
     .summary = "Add a node to the cluster",
-    .help = "Give the new node as the only --node. It must have been started with cluster/join = "
-            "manual. SEED is the gossip endpoint (listen/gossip) of any member; the default is the "
-            "new node's setting cluster/seeds. The command waits until the node has its data and "
-            "all members are ready. It is safe to repeat. `cartwheel plan join` shows beforehand "
-            "what would move.\n\n"
-            "To merge two clusters of the same name, run it with --merge for each node of one of "
-            "them, one at a time. If both have a key, both values are kept; with last-write-wins, "
-            "only the newest is. Never merge two clusters if one was filled from a backup or an "
-            "export of the other: counts would double, and deleted keys would return. A merge "
-            "cannot be undone, so first find your case in recovery.md.",
+    .help =
+        "Give the new node as the only --node. It must have been started with cluster/join = "
+        "manual. SEED is any member's gossip endpoint, by default the new node's cluster/seeds. "
+        "The command waits until the node has its data and all members are ready. It is safe to "
+        "repeat. `cartwheel plan join` shows beforehand what would move.\n\n"
+        "To merge two clusters of one name, use --merge on each node of one, in turn. If both have "
+        "a key, conflict/policy applies. Never merge two clusters if one was filled from a backup "
+        "or an export of the other: counts would double, and deleted keys would return. A merge "
+        "cannot be undone, so first find your case in recovery.md.",
     .example = "  cartwheel --node tcp://127.0.0.1:7401 join tcp://127.0.0.1:7103\n",
     .options = s_options,
     .max_arguments = 1,

@@ -82,9 +82,8 @@ const command_t command_keygen = {
     .name = "keygen",
     .synopsis = "NAME",
     .summary = "Create a certificate for a node or a client",
-    .help = "The command writes NAME.cert (public) and NAME.cert_secret (mode 0600) to the "
-            "current folder. It never overwrites a file. The guide security.md explains where to "
-            "install them.",
+    .help = "The command writes NAME.cert (public) and NAME.cert_secret (mode 0600) to the current "
+            "directory. It never overwrites a file. See security.md for where they belong.",
     .example = "  cartwheel keygen node1\n",
     .min_arguments = 1,
     .max_arguments = 1,

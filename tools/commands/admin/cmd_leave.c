@@ -176,7 +176,7 @@ const command_t command_leave = {
     .summary = "Move a node's data away and take it out of the cluster",
     .help = "Give the leaving node as the only --node. It keeps serving requests while it hands "
             "over its data. When the command ends, stop the node. The command is safe to repeat. "
-            "The node may join again with an empty data folder.\n\n"
+            "The node may join again with an empty data directory.\n\n"
             "If reads or writes would fail without the node, the command warns, and at a terminal "
             "asks for confirmation. If another member lacks the disk space, the exit status is 3.",
     .example = "  cartwheel --node tcp://127.0.0.1:7401 leave\n",

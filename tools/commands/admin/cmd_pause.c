@@ -96,8 +96,8 @@ const command_t command_resume = {
     .name = "resume",
     .synopsis = "WORK",
     .summary = "Resume background work on a node",
-    .help = "WORK is `transfers`, `hints`, `anti_entropy` or `all`, as for `cartwheel pause`. It "
-            "is not an error if the work is not paused. Give exactly one --node.",
+    .help = "WORK is as for `cartwheel pause`. It is not an error if the work is not paused. Give "
+            "exactly one --node.",
     .example = "  cartwheel --node tcp://127.0.0.1:7401 resume all\n",
     .completions = "transfers hints anti_entropy all",
     .min_arguments = 1,
@@ -111,8 +111,8 @@ const command_t command_rate = {
     .synopsis = "SIZE",
     .summary = "Limit how fast a busy node copies data",
     .help = "SIZE is in bytes per second, and may end in KB, MB or GB. It overrides the setting "
-            "repair/rate until the node restarts. It applies to the transfers that the node "
-            "receives, and to the hints that it delivers. Give exactly one --node. `cartwheel "
+            "repair/rate until the node restarts. It applies to incoming transfers and outgoing "
+            "hints. Give exactly one --node. `cartwheel "
             "status --json` shows the current `rate`.",
     .example = "  cartwheel --node tcp://127.0.0.1:7401 rate 8MB\n",
     .min_arguments = 1,

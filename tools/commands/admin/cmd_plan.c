@@ -317,7 +317,7 @@ static const option_t s_options[] = {
     {"--region", "REGION",
      .help =
          "region of the new nodes; with `lose` or `cut`, a whole region that fails or is cut off"},
-    {"--deciding", "REGION", .help = "with `replicas`, the region that is to decide"},
+    {"--deciding", "REGION", .help = "with `replicas`, the primary region"},
     {"--machine", "MACHINE", .help = "machine of the new nodes, if they share one with others"},
     {"--zone", "ZONE", .help = "zone of a new node"},
     {"--weight", "WEIGHT", .help = "a new node's relative share of the data, 0.01 to 100"},
@@ -328,14 +328,12 @@ const command_t command_plan = {
     .name = "plan",
     .synopsis = "CHANGE [NAME ... | N]",
     .summary = "Preview the effect of adding or losing nodes",
-    .help =
-        "The plan shows how much data would move, and whether reads or writes would fail. Nothing "
-        "is changed. CHANGE is join, leave, lose, cut, replicas or spread. Use `join` for new "
-        "nodes, `leave` for members that hand over their data, and "
-        "`lose` for members that fail permanently. `replicas` tries another number of copies, and "
-        "`spread` the command of that name. With `leave` and `lose`, NAME may be a machine.\n\n"
-        "Sizes and times are estimates, based on the data and the setting repair/rate of the node "
-        "that answers. Give --zone and --weight once for all nodes, or once for each NAME.",
+    .help = "The plan changes nothing, and shows how much data would move, and whether reads or "
+            "writes would fail. CHANGE is `join`, `leave`, `replicas` or `spread` for that "
+            "command, `lose` for a permanent failure, or `cut` for a network partition. With "
+            "`leave` and `lose`, NAME may be a machine.\n\n"
+            "Sizes and times are estimated from the answering node's data and repair/rate. Give "
+            "--zone and --weight once for all nodes, or once for each NAME.",
     .example = "  cartwheel plan join node4 --zone rack-b --weight 2\n"
                "  cartwheel plan lose node1 node2\n",
     .options = s_options,

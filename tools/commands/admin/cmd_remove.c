@@ -59,13 +59,12 @@ const command_t command_remove = {
     .name = "remove",
     .synopsis = "NODE",
     .summary = "Remove a dead node from the cluster permanently",
-    .help = "Remove a member only if it will never return; otherwise restart it. The other "
-            "members rebuild its data from their replicas, and the command waits for that. Writes "
-            "that only NODE stored (w = 1) are lost. The command is safe to repeat, but cannot be "
-            "undone: NODE may join again only with an empty data folder. To replace a machine, "
-            "remove the old node, then start a new one. NODE goes with all its shards. After "
-            "`cartwheel spread`, the name of a machine with several nodes stands for all of "
-            "them.\n\n"
+    .help = "Remove a member only if it will never return; otherwise restart it. The other members "
+            "rebuild its data from their replicas, and the command waits for that. Writes that "
+            "only NODE stored (w = 1) are lost. The command is safe to repeat, but cannot be "
+            "undone: NODE may join again only with an empty data directory. Remove a node before "
+            "you start its replacement. NODE goes with all its shards. After `cartwheel spread`, "
+            "the name of a machine with several nodes stands for all of them.\n\n"
             "If data would be lost, or reads or writes would fail, the command warns, and at a "
             "terminal asks for confirmation. In a script, a removal that loses data requires "
             "--lose-data.",

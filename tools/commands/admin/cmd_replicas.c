@@ -106,7 +106,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 }
 
 static const option_t s_options[] = {
-    {"--deciding", "REGION", .help = "of two regions, the one that keeps conditional writes"},
+    {"--deciding", "REGION", .help = "the primary of two regions"},
     {ROOM_CHECK_OPTION, .help = ROOM_CHECK_HELP},
     {0},
 };
@@ -115,18 +115,16 @@ const command_t command_replicas = {
     .name = "replicas",
     .synopsis = "[N | REGION=N ...]",
     .summary = "Show or change the number of copies of each key",
-    .help =
-        "With N, from 1 to 7, the cluster adds or drops copies while clients go on. The "
-        "quorum w becomes a majority, and r half of N, rounded up. The command ends when each key "
-        "has N copies. It is safe to interrupt and to repeat. The change waits while a member is "
-        "down.\n\n"
-        "If nodes set node/region, REGION=N gives a region N copies, or empties it with 0. With "
-        "several regions, N is at most 3. Other regions keep their copies. A plain N is for each "
-        "region that has copies.\n\n"
-        "Conditional writes (locks) go on in any two of three regions. Of two regions they need "
-        "the deciding one, which is that with more copies unless --deciding names it.\n\n"
-        "The exit status is 3 if there are fewer than N members, a disk is too small, a region is "
-        "cut off, or another operator's number has won.",
+    .help = "With N, from 1 to 7, the cluster adds or drops copies while clients go on. The quorum "
+            "w becomes a majority, and r half of N, rounded up. The command waits for that, also "
+            "while a member is down. It is safe to interrupt and to repeat.\n\n"
+            "If nodes set node/region, REGION=N gives a region N copies, or empties it with 0. "
+            "With several regions, N is at most 3. Other regions keep their copies. A plain N is "
+            "for each region that has copies.\n\n"
+            "Conditional writes (locks) go on in any two of three regions. Of two regions they "
+            "need the primary: that with more copies, or that of --deciding.\n\n"
+            "Exits with 3 if there are fewer than N members, a disk is too small, a region is cut "
+            "off, or another operator's number has won.",
     .example = "  cartwheel replicas 3\n",
     .options = s_options,
     .max_arguments = LIMIT_REGIONS,

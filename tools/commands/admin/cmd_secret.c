@@ -187,9 +187,9 @@ const command_t command_secret = {
             "changes nothing.\n\n"
             "`finish` ends a change of the secret, or the securing of an open cluster: the members "
             "switch to the new keys in turn, and close the old ones. It needs all members. It "
-            "refuses if a client without a new token has asked within a minute. It names the "
-            "users that have no new token; they keep their rights for `user rotate`. The guide "
-            "security.md has the steps before it.",
+            "fails if a client without a new token has asked within a minute. It names the users "
+            "that have no new token; they keep their rights for `user rotate`. See security.md for "
+            "the earlier steps.",
     .example = "  cartwheel secret show\n",
     .options = s_options,
     .completions = "show new finish",

@@ -60,12 +60,11 @@ static const option_t s_options[] = {
 const command_t command_spread = {
     .name = "spread",
     .summary = "Keep the copies of each key on different machines",
-    .help = "Use it if a machine runs several nodes. A node's machine is the host of its "
-            "advertise/peer, unless node/machine names it. Only slots that share a machine move, "
-            "while clients go on; `cartwheel plan spread` shows how many. From then on, the nodes "
-            "of a machine count once for w.\n\n"
-            "The command is safe to interrupt and to repeat, but cannot be undone. The exit status "
-            "is 3 if a member is down, or if a disk is too small.",
+    .help = "Use it if several nodes have the same node/machine. Only replicas that share a "
+            "machine move, while clients go on; `cartwheel plan spread` shows how many. A machine "
+            "then counts once for w.\n\n"
+            "The command is safe to interrupt and to repeat, but cannot be undone. Exits with 3 if "
+            "a member is down, or if a disk is too small.",
     .example = "  cartwheel spread\n",
     .options = s_options,
     .json = true,

@@ -122,9 +122,8 @@ const command_t command_bench = {
     .name = "bench",
     .summary = "Measure throughput and latency",
     .help = "The benchmark writes the keys bench/0, bench/1 and so on, then sends gets and puts "
-            "for them to all given nodes. Latencies are in milliseconds, or in microseconds with "
-            "--json. Ctrl-C ends "
-            "the run early. The exit status is 3 if any request failed.",
+            "for them. Latencies are in milliseconds, or in microseconds with --json. Ctrl-C ends "
+            "the run early. Exits with 3 if any request failed.",
     .example = "  cartwheel bench --seconds 30 --reads 50 --rate 2000 --svg load.svg\n",
     .options = s_options,
     .json = true,

@@ -56,7 +56,7 @@ const command_t command_add = {
     .synopsis = "KEY [AMOUNT]",
     .summary = "Add to a counter and print the new count",
     .help = "AMOUNT is 1 by default, and may be negative. Each increment counts once, even if a "
-            "node fails and the request is sent again. If the exit status is 4, the increment may "
+            "node fails and the request is retried. After exit status 4, the increment may "
             "have been counted: do not repeat it.",
     .example = "  cartwheel add sold\n"
                "  cartwheel add sold -2\n"

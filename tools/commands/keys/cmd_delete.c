@@ -127,8 +127,8 @@ static const option_t s_options[] = {
     {"--field", "NAME", "delete only this field of the key", .non_empty = true, .once = true},
     {"--prefix", "PREFIX", .help = "delete all keys that begin with PREFIX; asks first",
      .once = true},
-    {"--undo", "FOLDER", "with --prefix, save the keys in this new folder first", .non_empty = true,
-     .once = true},
+    {"--undo", "FOLDER", "with --prefix, save the keys in this new directory first",
+     .non_empty = true, .once = true},
     {"--yes", .help = "do not ask for confirmation"},
     {DECIDED_OPTION},
     {KEY_DATABASE_OPTION},
@@ -139,8 +139,7 @@ const command_t command_delete = {
     .name = "delete",
     .synopsis = "KEY ... | --prefix PREFIX",
     .summary = "Delete keys",
-    .help = "A value that another client writes at the same time is kept. The exit status is 1 if "
-            "there was nothing to delete.",
+    .help = "A concurrently written value is kept. Exits with 1 if there was nothing to delete.",
     .example = "  cartwheel delete cart\n"
                "  cartwheel delete cart --field milk\n"
                "  cartwheel delete --prefix cart/ --yes\n",

@@ -60,10 +60,10 @@ static const option_t s_set_options[] = {
 const command_t command_expire = {
     .name = "expire",
     .synopsis = "KEY TIME",
-    .summary = "Set the time after which a key expires",
-    .help = "TIME is seconds, or 30m, 12h, 7d. The key expires with its value, fields and "
-            "counters. No value is written, so a deleted key stays deleted. The exit status is 1 "
-            "if there is no such key.",
+    .summary = "Set a key's TTL",
+    .help =
+        "TIME is seconds, or 30m, 12h, 7d. The key expires with its value, fields and counters. No "
+        "value is written, so a deleted key stays deleted. Exits with 1 if there is no such key.",
     .example = "  cartwheel expire cart 30m\n",
     .options = s_set_options,
     .min_arguments = 2,
@@ -76,8 +76,7 @@ const command_t command_persist = {
     .name = "persist",
     .synopsis = "KEY",
     .summary = "Keep a key from expiring",
-    .help = "A field with a time of its own still expires. The exit status is 1 if there is no "
-            "such key.",
+    .help = "A field with its own TTL still expires. Exits with 1 if there is no such key.",
     .example = "  cartwheel persist cart\n",
     .options = s_set_options,
     .min_arguments = 1,
@@ -86,7 +85,7 @@ const command_t command_persist = {
 };
 
 static const option_t s_options[] = {
-    {"--field", "NAME", "print the time that this field has left", .non_empty = true, .once = true},
+    {"--field", "NAME", "print this field's TTL", .non_empty = true, .once = true},
     {KEY_DATABASE_OPTION},
     {0},
 };
@@ -95,8 +94,7 @@ const command_t command_ttl = {
     .name = "ttl",
     .synopsis = "KEY",
     .summary = "Print the seconds until a key expires",
-    .help = "If the key does not expire, `never` is printed. The exit status is 1 if there is no "
-            "such key.",
+    .help = "If the key does not expire, `never` is printed. Exits with 1 if there is no such key.",
     .example = "  cartwheel ttl cart\n",
     .options = s_options,
     .min_arguments = 1,

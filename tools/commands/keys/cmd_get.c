@@ -269,11 +269,11 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 static const option_t s_options[] = {
     {"--field", "NAME", "print the value of this field", .non_empty = true, .once = true},
     {"--fields", .help = "print all fields, each as its name, a tab and its value"},
-    {"--members", .help = "print the members of a set, one on each line"},
+    {"--members", .help = "print a set's members, one per line"},
     {"--sum", .help = "add each count to a value that is a number, as Redis clients see it"},
-    {"--newest", .help = "of siblings, print only the one that was written last"},
+    {"--newest", .help = "of siblings, print only the last written"},
     {"--times", .help = "before each value, print when it was written and when it expires"},
-    {"--decided", .help = "read what a majority of the owners agrees on; print the tag and "
+    {"--decided", .help = "read linearizably, from a majority of the owners; print the tag and "
                           "revision on standard error"},
     {"--raw", .help = "print the value without a newline"},
     {"--ascii", .help = "with --json, escape non-ASCII bytes as \\xNN"},
@@ -285,9 +285,8 @@ const command_t command_get = {
     .name = "get",
     .synopsis = "KEY ...",
     .summary = "Print the value of a key",
-    .help = "Each value is followed by a newline. After concurrent writes a key has several "
-            "values, called siblings, and all are printed. If the key is a counter, its count is "
-            "printed. The exit status is 1 if a key has no value.\n\n"
+    .help = "Each value ends with a newline. All siblings (values of concurrent writes) are "
+            "printed. A counter prints its count. Exits with 1 if a key has no value.\n\n"
             "With --json, a value that is not text is printed as {\"base64\": ...}.",
     .example = "  cartwheel get cart\n"
                "  cartwheel get cart --fields\n"

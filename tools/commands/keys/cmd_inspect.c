@@ -177,10 +177,10 @@ const command_t command_inspect = {
     .name = "inspect",
     .synopsis = "KEY",
     .summary = "Compare the replicas of a key",
-    .help = "Each node that stores the key is listed with a digest (a checksum) of its copy. Equal "
-            "digests mean equal copies, and `?` means that the node is unreachable. A hint is a "
-            "write that one node keeps for another that was down, so its digest may differ. The "
-            "column ENDS shows when the first value expires, and KEY_ENDS when the whole key does.",
+    .help = "Each copy is listed with its node and digest (checksum). Equal digests mean equal "
+            "copies, and `?` means that the node is unreachable. The digest of a hint (a write "
+            "kept for another node) may differ. ENDS shows when the first value expires, and "
+            "KEY_ENDS when the whole key does.",
     .example = "  cartwheel inspect cart\n",
     .options = s_options,
     .min_arguments = 1,

@@ -100,7 +100,7 @@ static const option_t s_options[] = {
     {"--field", "NAME", "set only this field of the key; VALUE is then optional", .non_empty = true,
      .once = true},
     {"--ttl", "TIME", .help = "expire the value after TIME: seconds, or 30m, 12h, 7d"},
-    {"--keep-ttl", .help = "keep the time at which the key or the value expires"},
+    {"--keep-ttl", .help = "keep the TTL of the key or the value"},
     {"--if-absent", .help = "only if the key, or the field, does not exist"},
     {DECIDED_OPTION},
     {KEY_DATABASE_OPTION},
@@ -111,12 +111,11 @@ const command_t command_put = {
     .name = "put",
     .synopsis = "KEY [VALUE]",
     .summary = "Set the value of a key",
-    .help = "The value replaces all current values of the key. A concurrent write is kept as a "
-            "second value, called a sibling. If too few replicas can be read, old values may stay "
-            "as siblings too. If VALUE is `-`, it is read from standard input. `set` is an "
-            "alias.\n\n"
-            "The exit status is 4 if it is unknown whether the value was stored. With a condition, "
-            "the new tag and revision are printed, and the exit status is 1 if it is not met.",
+    .help = "It replaces all current values. A concurrent write is kept as a "
+            "sibling (a second value). If too few replicas can be read, old values may stay as "
+            "siblings too. If VALUE is `-`, it is read from standard input. `set` is an alias.\n\n"
+            "Exits with 4 if the outcome is unknown. With a condition, the new tag and revision "
+            "are printed, and the exit status is 1 if it is not met.",
     .example = "  cartwheel put cart 'milk, bread'\n"
                "  cartwheel put cart 2 --field milk\n"
                "  cartwheel put session7 anna --ttl 30m\n"

@@ -76,8 +76,8 @@ const command_t command_rank = {
     .summary = "Print the fields with the top scores, or the rank of one",
     .help = "A score is a field's counter, plus its value if that is a number. Without NAME, each "
             "line has a name, a tab and a score, the highest first. With NAME, its rank is "
-            "printed, which is 0 for the highest. The exit status is 1 if there is no such name. "
-            "The key may be a Redis sorted set.",
+            "printed, which is 0 for the highest. Exits with 1 if there is no such name. The key "
+            "may be a Redis sorted set.",
     .example = "  cartwheel rank sold --top 3\n"
                "  cartwheel rank sold 'book 4'\n",
     .options = s_options,

@@ -117,7 +117,7 @@ static const option_t s_options[] = {
     {"--replace", .help = "delete all that the key had before"},
     {"--ttl", "TIME", .help = "expire the whole key after TIME: seconds, or 30m, 12h, 7d"},
     {"--persist", .help = "keep the key from expiring"},
-    {"--keep-ttl", .help = "keep the times at which the key and the replaced values expire"},
+    {"--keep-ttl", .help = "keep the TTLs of the key and the replaced values"},
     {DECIDED_OPTION},
     {KEY_DATABASE_OPTION},
     {0},
@@ -130,7 +130,7 @@ const command_t command_write = {
     .help = "A CHANGE is " FORMS ". "
             "Readers see all changes or none. Deletes take effect first. The new count of each "
             "increment is printed.\n\n"
-            "If the exit status is 4, the write may have been stored: do not repeat one with an "
+            "After exit status 4, the write may have been stored: do not repeat one with an "
             "increment.",
     .example = "  cartwheel write cart put milk 2 delete eggs add clicks 1 --ttl 7d\n",
     .options = s_options,

@@ -49,13 +49,12 @@ const command_t command_simulate = {
     .name = "simulate",
     .synopsis = "DIR",
     .summary = "Test configuration files against simulated failures",
-    .help =
-        "Each DIR/NODE.cfg runs as a simulated node while clients read and write. The report shows "
-        "which requests would fail. No real node is started, and ten simulated minutes take a few "
-        "seconds. The failures from --lose and --cut happen during the second quarter of the run. "
-        "Both options may be repeated. Without them, failures are chosen at random.\n\n"
-        "The exit status is 0 if all requests were served and no data was lost, 1 if not, and 2 if "
-        "a file has errors.",
+    .help = "Each DIR/NODE.cfg runs as a simulated node while clients read and write. The report "
+            "shows which requests would fail. No real node is started, and ten simulated minutes "
+            "take a few seconds. --lose and --cut last for the second quarter of the run, and may "
+            "be repeated. Without them, failures are chosen at random.\n\n"
+            "Exits with 0 if all requests were served and no data was lost, 1 if not, and 2 if a "
+            "file has errors.",
     .example = "  cartwheel simulate ~/shop --lose node3 --cut node1,node2\n",
     .options = s_options,
     .completions = COMMAND_FOLDERS,

@@ -37,10 +37,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 const command_t command_hotkeys = {
     .name = "hotkeys",
     .summary = "Show the busiest and the largest keys",
-    .help =
-        "Rates are estimates from a sample of the requests of the last 20 seconds. Sizes are of "
-        "the keys that clients have read or written in the last hour. A size includes all "
-        "fields and versions of the key.",
+    .help = "Rates are sampled over the last 20 seconds. Sizes include all fields and versions, "
+            "and are of keys read or written in the last hour.",
     .example = "  cartwheel hotkeys --json\n",
     .json = true,
     .run = s_run,

@@ -343,7 +343,8 @@ const command_t command_monitor = {
         "The topics are stats, member, peer, transfer, handoff, repair, store, log and slow. Press "
         "Ctrl-C to stop.\n\n"
         "At a terminal, events are printed as short sentences, and bursts are summed up. "
-        "Statistics appear only if you name the topic stats. A pipe or a file gets one line "
+        "Statistics (rates and p99.9 latencies) appear only if you name the topic stats. A pipe or "
+        "a file gets one line "
         "for each event, by default of all topics. With --json, each line is one JSON object.",
     .example = "  cartwheel monitor --all member log\n",
     .options = s_options,

@@ -98,9 +98,9 @@ static const option_t s_options[] = {
 const command_t command_prefixes = {
     .name = "prefixes",
     .summary = "Show which prefixes fill the disk",
-    .help = "Reads the keys of a few partitions, and estimates for each prefix the number of keys, "
-            "their size, and how much of it never expires. A prefix ends with the first colon, or "
-            "else with another separator, or before an id.\n\n"
+    .help = "Each prefix's number of keys, size, and part that never expires are estimated from a "
+            "few partitions. A prefix ends with the first colon, or else with another separator, "
+            "or before an id.\n\n"
             "Sizes are of one replica before compression, without deleted keys, free pages and the "
             "log. A sample misjudges a few very large keys; `cartwheel hotkeys` shows those that "
             "are in use.",

@@ -243,9 +243,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 const command_t command_ring = {
     .name = "ring",
     .summary = "Show how the data is spread over nodes and zones",
-    .help = "Keys are divided into partitions. Each replica of a partition is called a slot, and "
-            "is stored on one node. The column FAIR is the number of slots that a node should have "
-            "for its weight. With --json, the nodes of each partition are listed too.",
+    .help = "A slot is one replica of a partition of the keys. FAIR is the number of slots that a "
+            "node's weight calls for. With --json, the nodes of each partition are listed too.",
     .example = "  cartwheel ring --json\n",
     .json = true,
     .run = s_run,

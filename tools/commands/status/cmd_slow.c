@@ -104,7 +104,7 @@ static const option_t s_options[] = {
 const command_t command_slow = {
     .name = "slow",
     .summary = "Show the slowest requests, and where their time went",
-    .help = "A request is slow if it takes longer than the setting request/slow, or times out. "
+    .help = "A request is slow if it exceeds the setting request/slow, or times out. "
             "Pauses of a node are listed too. Each node keeps its 64 latest entries and 64 of the "
             "slowest, until it restarts. Monitoring users see no keys.",
     .example = "  cartwheel slow --since 10m --explain\n",

@@ -335,16 +335,14 @@ const command_t command_status = {
     .name = "status",
     .summary = "Show the health of the cluster and its members",
     .help = "The first line has the state and the faults. The second says what another failure "
-            "would do. Each line that begins with `backup:` says how far behind a continuous "
-            "backup is, or that there is none. Each line that begins with `gateway:` has a Redis "
-            "or HTTP gateway. A line with `compression:` names the nodes that have compressed "
-            "records. A line with `warning:` names a node, service or client that may not "
-            "start again, a node whose settings weaken the cluster's promises, or a node that "
-            "keeps a folder which it has set aside. A table of the members "
-            "and their data transfers follows. It is the view of the node "
-            "that answers, but `healthy` also needs that no other member has hints. VERSION is `-` "
-            "if the answering node does not know which release "
-            "a member runs; `cartwheel ping` asks each member directly.",
+            "would do. `backup:` gives a continuous backup's lag or absence, `gateway:` a Redis or "
+            "HTTP "
+            "gateway, and `compression:` the nodes with compressed records. `warning:` names a "
+            "node, service or client that may not start again, settings that weaken the cluster's "
+            "guarantees, or a quarantined directory. A table of the members and their data "
+            "transfers follows. It is the answering node's view, but `healthy` also needs all "
+            "other members ready and without hints. VERSION is `-` if that node does not know it; "
+            "`cartwheel ping` asks each member directly.",
     .example = "  cartwheel status --wait --timeout 60000 && echo ready\n",
     .options = s_options,
     .json = true,

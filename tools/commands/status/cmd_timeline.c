@@ -246,8 +246,8 @@ const command_t command_timeline = {
     .name = "timeline",
     .synopsis = "[TOPIC ...]",
     .summary = "Show recent events of all nodes in time order",
-    .help = "Each node keeps its last few thousand events on disk, so you can review an incident "
-            "afterwards. Times come from each node's own clock. Nodes that do not answer are "
+    .help = "Each node keeps its last few thousand events on disk, for reviewing incidents. Times "
+            "come from each node's own clock. Nodes that do not answer are "
             "reported on standard error.\n\n"
             "The topics are those of `cartwheel monitor`, except slow. By default all but stats "
             "are shown, and related events are combined into one line.",

@@ -454,7 +454,7 @@ const command_t command_top = {
     .name = "top",
     .summary = "Show the load of each node, updated every second",
     .help = "Three tables show requests and disk use, latencies in milliseconds, and the cache and "
-            "disk waits. The screen shows what to press to sort them. Press b for the busiest and "
+            "disk waits. The screen shows how to sort them. Press b for the busiest and "
             "the largest keys, and q to quit.\n\n"
             "Without a terminal, or with --json, it measures for one second and prints once. In "
             "JSON, latencies are in microseconds.",

@@ -45,10 +45,10 @@ const command_t command_tour = {
     .name = "tour",
     .synopsis = "[-- OPTION ...]",
     .summary = "Watch a demo cluster survive the loss of a node",
-    .help = "The tour starts three nodes in a temporary folder and loads Debian's package index "
+    .help = "The tour starts three nodes in a temporary directory and loads Debian's package index "
             "into them. It kills one node, reads every record back, restarts the node, and "
-            "compares all replicas. Then it cleans up. The exit status is 1 if a check fails. "
-            "`cartwheel tour -- --help` lists the options.",
+            "compares all replicas. Then it cleans up. Exits with 1 if a check fails. `cartwheel "
+            "tour -- --help` lists the options.",
     .example = "  cartwheel tour\n",
     .max_arguments = 12,
     .offline = true,

@@ -45,12 +45,11 @@ static const option_t s_options[] = {
 const command_t command_http = {
     .name = "http",
     .summary = "Serve keys over HTTP",
-    .help =
-        "Use GET, PUT and DELETE on /keys/KEY. GET /keys lists keys, and POST /keys takes "
-        "many requests at once. /openapi.json describes the whole API.\n\n"
-        "The server stores no keys, so you can run several. On SIGTERM it finishes open "
-        "requests and exits. "
-        "A password is required in a secure cluster, and if other machines can reach the address.",
+    .help = "Use GET, PUT and DELETE on /keys/KEY. GET /keys lists keys, and POST /keys takes many "
+            "requests at once. /openapi.json describes the whole API.\n\n"
+            "The gateway stores no keys, so you can run several. On SIGTERM it finishes open "
+            "requests and exits. A password is required in a secure cluster, and if other machines "
+            "can reach the address.",
     .example = "  cartwheel http --node tcp://127.0.0.1:7101\n"
                "  curl -T photo.jpg http://127.0.0.1:7190/keys/photo\n",
     .options = s_options,

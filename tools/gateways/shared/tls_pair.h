@@ -19,7 +19,7 @@
 /* clang-format off */
 #define TLS_PAIR_OPTIONS(protocol)                                                                 \
     {"--tls-certificate", "FILE", .help = "serve " protocol " with this certificate chain (PEM)"}, \
-    {"--tls-key", "FILE", .help = "private key of that certificate (PEM, without a password)"}
+    {"--tls-key", "FILE", .help = "private key for --tls-certificate (PEM, without a password)"}
 /* clang-format on */
 
 typedef struct {

@@ -120,7 +120,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 
 static const option_t s_options[] = {
     {"--listen", "ADDRESS:PORT", "address to serve on", .default_value = "127.0.0.1:7180"},
-    {"--token", "FILE", .help = "file with the password that the dashboard asks for"},
+    {"--token", "FILE", .help = "file with the dashboard's password"},
     {"--operate", .help = "let the dashboard write keys and change the members; requires --token "
                           "or $CARTWHEEL_HTTP_TOKEN"},
     {"--no-password",
@@ -136,9 +136,9 @@ static const option_t s_options[] = {
 
 const command_t command_web = {
     .name = "web",
-    .summary = "Serve a status page and Prometheus metrics",
-    .help = "The dashboard is at /, the metrics are at /metrics, and the status as JSON is at "
-            "/api/status. The other members are found through --node. Press Ctrl-C to stop.\n\n"
+    .summary = "Serve a dashboard and Prometheus metrics",
+    .help = "The dashboard is at /, metrics at /metrics, and the JSON status at /api/status. The "
+            "other members are found through --node. Press Ctrl-C to stop.\n\n"
             "Showing keys and values requires the password of --token, except on a loopback "
             "address in an open cluster. In a secure cluster, only a dashboard with the token of a "
             "--monitor user starts without it. The dashboard is read-only without --operate.",
