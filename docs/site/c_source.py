@@ -43,7 +43,7 @@ class CFile:
                     return OPERATORS[type(operation)](value(left), value(right))
             raise ValueError(f"`{expression}` is no integer constant")
 
-        bare = re.sub(r"\((?:u?int\d*_t|size_t|int|unsigned)\)|(?<=\d)[ul]+\b", "", expression)
+        bare = re.sub(r"\((?:u?int\d*_t|size_t|int|unsigned)\)|(?<=\d)[ul]+\b|'", "", expression)
         return value(ast.parse(" ".join(bare.split()), mode="eval").body)
 
 
