@@ -3,6 +3,7 @@
 #include "blocking.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -49,7 +50,8 @@ cw_status_t cw_inspect (cw_client_t *self, const void *key, size_t key_size, cw_
     assert (self && key && reply);
     if (key_size == 0 || key_size > LIMIT_KEY_BYTES)
         return REFUSE (self, "inspect", reply, key_size ? CW_TOO_LARGE : CW_BAD_REQUEST,
-                       "a key has 1 to %u bytes; this one has %zu", LIMIT_KEY_BYTES, key_size);
+                       "a key has 1 to %" PRIu64 " bytes; this one has %zu", LIMIT_KEY_BYTES,
+                       key_size);
     request_t request = {0};
     GIVE (request, &request, key, bytes_view (key, key_size));
     return admin_ask (self, "inspect", &request, reply);
@@ -140,7 +142,8 @@ cw_status_t admin_plan (cw_client_t *self, const cw_plan_t *plan, const char *re
         s_plan_names (plan->leave, plan->leave_count, &request->admin.leave) ||
         s_plan_names (plan->lose, plan->lose_count, &request->admin.lose))
         status = REFUSE (self, "plan", reply, CW_BAD_REQUEST,
-                         "a name has 1 to %u bytes, a zone at most as many, and at most %u nodes "
+                         "a name has 1 to %" PRIu64
+                         " bytes, a zone at most as many, and at most %u nodes "
                          "join in one plan",
                          LIMIT_NAME_BYTES, LIMIT_CANDIDATES_COUNT);
     else {
@@ -160,8 +163,8 @@ static cw_status_t s_join (cw_client_t *self, const char *seed, bool merge, cw_r
     assert (self && reply);
     request_t request = {0};
     if (seed && strlen (seed) > LIMIT_ENDPOINT_BYTES)
-        return REFUSE (self, "join", reply, CW_BAD_REQUEST, "an endpoint has at most %u bytes",
-                       LIMIT_ENDPOINT_BYTES);
+        return REFUSE (self, "join", reply, CW_BAD_REQUEST,
+                       "an endpoint has at most %" PRIu64 " bytes", LIMIT_ENDPOINT_BYTES);
     if (seed)
         GIVE_ADMIN (&request, seed, bytes_text (seed));
     if (merge)
@@ -189,8 +192,8 @@ static cw_status_t s_remove (cw_client_t *self, const char *node, bool replicate
 {
     request_t request = {0};
     if (!s_is_name (node))
-        return REFUSE (self, "remove", reply, CW_BAD_REQUEST, "a node's name has 1 to %u bytes",
-                       LIMIT_NAME_BYTES);
+        return REFUSE (self, "remove", reply, CW_BAD_REQUEST,
+                       "a node's name has 1 to %" PRIu64 " bytes", LIMIT_NAME_BYTES);
     GIVE_ADMIN (&request, node, bytes_text (node));
     if (replicated)
         GIVE_ADMIN (&request, replicated, true);
@@ -217,7 +220,8 @@ cw_status_t cw_backup (cw_client_t *self, const char *folder, cw_reply_t *reply)
     request_t request = {0};
     if (*folder != '/' || strlen (folder) > LIMIT_PATH_BYTES)
         return REFUSE (self, "backup", reply, CW_BAD_REQUEST,
-                       "folder: an absolute path of at most %u bytes is needed", LIMIT_PATH_BYTES);
+                       "folder: an absolute path of at most %" PRIu64 " bytes is needed",
+                       LIMIT_PATH_BYTES);
     GIVE_ADMIN (&request, folder, bytes_text (folder));
     return admin_ask (self, "backup", &request, reply);
 }
@@ -248,7 +252,7 @@ cw_status_t cw_repair_rate (cw_client_t *self, uint64_t rate, cw_reply_t *reply)
     request_t request = {0};
     if (rate == 0 || rate > LIMIT_RATE_BYTES)
         return REFUSE (self, "background", reply, CW_BAD_REQUEST,
-                       "rate: 1 to %llu bytes a second are needed", LIMIT_RATE_BYTES);
+                       "rate: 1 to %" PRIu64 " bytes a second are needed", LIMIT_RATE_BYTES);
     GIVE_ADMIN (&request, rate, rate);
     return admin_ask (self, "background", &request, reply);
 }

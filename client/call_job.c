@@ -10,7 +10,8 @@
 #include "short.h"
 
 /*  The size of cw_call_options_t in the first release that has it. */
-#define FIRST_OPTIONS_BYTES (offsetof (cw_call_options_t, fields) + sizeof (cw_fields_t *))
+constexpr uint64_t FIRST_OPTIONS_BYTES =
+    offsetof (cw_call_options_t, fields) + sizeof (cw_fields_t *);
 
 static cw_call_options_t s_more (const call_job_t *self)
 {

@@ -20,8 +20,8 @@
 #include "spread.h"
 
 #define LOOPBACK "tcp://127.0.0.1:7101"
-#define FILE_BYTES (1u << 16) /* enough for 256 nodes */
-#define PATH_BYTES 4096u
+constexpr uint64_t FILE_BYTES = 1 << 16; /* enough for 256 nodes */
+constexpr uint64_t PATH_BYTES = 4096;
 #define NO_TOKEN "not a token; copy the whole line that `cartwheel user add` has printed"
 #define SPACES " \t\v\f\r"
 

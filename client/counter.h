@@ -22,8 +22,8 @@
 /*  The message of CW_TIMEOUT if a job ends between its ticket and its increment. */
 #define COUNTER_LATE "the time limit passed before the write was sent; nothing was changed"
 /*  The clients for Python and Node.js have the same limits. */
-#define COUNTER_FRESH_MS 50u
-#define COUNTER_ASKED_MS 750u
+constexpr uint64_t COUNTER_FRESH_MS = 50;
+constexpr uint64_t COUNTER_ASKED_MS = 750;
 
 struct link;
 

@@ -11,8 +11,8 @@
 #include "messages/number.h"
 
 /*  The most that names, numbers and MessagePack add to a request, and to each of its changes. */
-#define REQUEST_BYTES 512u
-#define CHANGE_BYTES 40u
+constexpr uint64_t REQUEST_BYTES = 512;
+constexpr uint64_t CHANGE_BYTES = 40;
 
 static cw_bytes_t s_bytes (bytes_t run)
 {
@@ -277,13 +277,15 @@ static cw_status_t s_check_sizes (cw_client_t *client, const cw_call_t *what)
     if ((unsigned) what->op > CW_TTL)
         return call_fail (client, CW_BAD_REQUEST, "there is no op %u", (unsigned) what->op);
     if (what->key.size == 0)
-        return call_fail (client, CW_BAD_REQUEST, "a key has 1 to %u bytes; this one is empty",
-                          LIMIT_KEY_BYTES);
+        return call_fail (client, CW_BAD_REQUEST,
+                          "a key has 1 to %" PRIu64 " bytes; this one is empty", LIMIT_KEY_BYTES);
     if (what->key.size > LIMIT_KEY_BYTES)
-        return call_fail (client, CW_TOO_LARGE, "a key has 1 to %u bytes; this one has %zu",
-                          LIMIT_KEY_BYTES, what->key.size);
+        return call_fail (client, CW_TOO_LARGE,
+                          "a key has 1 to %" PRIu64 " bytes; this one has %zu", LIMIT_KEY_BYTES,
+                          what->key.size);
     if (what->op == CW_PUT && what->value.size > LIMIT_VALUE_BYTES)
-        return call_fail (client, CW_TOO_LARGE, "a value has at most %u bytes; this one has %zu",
+        return call_fail (client, CW_TOO_LARGE,
+                          "a value has at most %" PRIu64 " bytes; this one has %zu",
                           LIMIT_VALUE_BYTES, what->value.size);
     if (what->options.context.size > LIMIT_CONTEXT_BYTES ||
         what->options.floor.size > LIMIT_CONTEXT_BYTES)
@@ -331,11 +333,13 @@ static cw_status_t s_check_options (cw_client_t *self, cw_op_t op, const cw_call
     if (op == CW_EXPIRE && more->ttl == 0)
         return call_fail (self, CW_BAD_REQUEST, "`expire` needs a ttl of 1 second or more");
     if (more->ttl > LIMIT_TTL_S)
-        return call_fail (self, CW_BAD_REQUEST, "a ttl has at most %u seconds; this one has %u",
-                          LIMIT_TTL_S, more->ttl);
+        return call_fail (self, CW_BAD_REQUEST,
+                          "a ttl has at most %" PRId64 " seconds; this one has %u", LIMIT_TTL_S,
+                          more->ttl);
     if (more->field.size > LIMIT_FIELD_BYTES)
-        return call_fail (self, CW_TOO_LARGE, "a field has 1 to %u bytes; this one has %zu",
-                          LIMIT_FIELD_BYTES, more->field.size);
+        return call_fail (self, CW_TOO_LARGE,
+                          "a field has 1 to %" PRIu64 " bytes; this one has %zu", LIMIT_FIELD_BYTES,
+                          more->field.size);
     return CW_OK;
 }
 

@@ -34,7 +34,7 @@ bool data_has_put_id (cw_op_t op);
 /*  Every node replies to a value below this size. If a frame exceeds limits/value by more than a
  *  MiB, the node disconnects instead, and all requests in flight are lost. So before a larger
  *  value, the client asks for that limit. */
-#define DATA_SAFE_BYTES (900u * 1024)
+constexpr uint64_t DATA_SAFE_BYTES = 900 * 1024;
 /*  The size of a request's value. With several changes, an upper bound of the whole message. */
 uint64_t data_value_bytes (const request_t *request);
 /*  Whether the request is too large for a node with this limit. If so, `message` says why. */

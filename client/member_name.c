@@ -2,7 +2,7 @@
 #include "member_name.h"
 
 #define ESCAPE 0xffu
-#define PREFIX_BYTES 2u /* ESCAPE and the kind */
+constexpr uint64_t PREFIX_BYTES = 2; /* ESCAPE and the kind */
 
 bytes_t member_name_plain (member_kind_t kind, bytes_t field)
 {

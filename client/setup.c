@@ -15,7 +15,7 @@
 #include "process.h"
 
 #define CLIENT_ENDPOINTS_COUNT 256u
-#define CLIENT_TIMEOUT_MS 3600000
+constexpr int CLIENT_TIMEOUT_MS = 3'600'000;
 
 /* ---- creation and destruction ---- */
 

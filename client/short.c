@@ -7,6 +7,7 @@
 #include "short.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdlib.h>
 
 #include "call_report.h"
@@ -16,7 +17,7 @@
 #include "single.h"
 
 /*  An empty name would mean the key's own value. */
-#define EMPTY_FIELD "a field has 1 to %u bytes; this one is empty"
+#define EMPTY_FIELD "a field has 1 to %" PRIu64 " bytes; this one is empty"
 /*  A read names at most so many fields, which fit into a message of any node. */
 #define NAMES_COUNT 2048u
 

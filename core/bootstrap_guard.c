@@ -8,7 +8,7 @@
 #include "ring.h"
 #include "row.h"
 
-#define QUIET_US 3000000u /* three questions, of which two may be lost */
+constexpr uint64_t QUIET_US = 3'000'000; /* three questions, of which two may be lost */
 
 outlook_t bootstrap_guard_outlook (const hello_t *hello)
 {

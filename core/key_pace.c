@@ -6,9 +6,9 @@
 #define BASE_KEYS 96u  /* a second on a node's disk, ... */
 #define SLICE_KEYS 64u /* ... and so many more for each slice */
 #define FLOOR_PERCENT 150u
-#define KEY_TOKENS INT64_C (1000000) /* So a rate in keys a second is one in tokens a us. */
-#define FILL_US_MAX 60000000u        /* Any bucket is full after this time. */
-#define BUSY_US 3000000u             /* longer than the time between two reports */
+#define KEY_TOKENS INT64_C (1000000)         /* So a rate in keys a second is one in tokens a us. */
+constexpr uint64_t FILL_US_MAX = 60'000'000; /* Any bucket is full after this time. */
+constexpr uint64_t BUSY_US = 3'000'000;      /* longer than the time between two reports */
 
 /*  The bucket holds the keys of a second, and at least one batch. */
 static int64_t s_capacity (const key_pace_t *self)

@@ -9,8 +9,8 @@
 
 #include <stdint.h>
 
-#define MEMORY_SHARE_FULL_BYTES (UINT64_C (3) << 30)
-#define MEMORY_SHARE_MIN_BYTES (UINT64_C (128) << 20) /* Bounds shrink no further below this. */
+constexpr uint64_t MEMORY_SHARE_FULL_BYTES = UINT64_C (3) << 30;
+constexpr uint64_t MEMORY_SHARE_MIN_BYTES = 128 << 20; /* Bounds shrink no further below this. */
 
 /*  Returns `bound` scaled to the node's memory. If `memory_bytes` is 0, memory is not limited. */
 static inline uint64_t memory_share (uint64_t memory_bytes, uint32_t bound)

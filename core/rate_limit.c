@@ -4,17 +4,18 @@
 #include <assert.h>
 
 #define SLICES_FIRST 2u
-#define SLICE_BYTES (64u * 1024) /* of states, in SLICE_US */
-#define SLICE_US 100000u
+constexpr uint64_t SLICE_BYTES = 64 * 1024; /* of states, in SLICE_US */
+constexpr uint64_t SLICE_US = 100'000;
 #define SLICE_RATE ((uint64_t) SLICE_BYTES * (1000000 / SLICE_US)) /* bytes a second */
-#define BURST_US 3000u
-#define BURST_BYTES 8192u      /* the least burst: each one wakes several threads */
-#define FEW_STATES 64u         /* on their way while clients wait, ... */
-#define SLICE_WINDOW 8u        /* ... or so many for each slice: a flush must not set the pace */
-#define SLICE_STATES 4u        /* in one request while clients wait, ... */
-#define BATCH_MIN 8u           /* ... and at least so many */
-#define PAUSE_MAX_US 10000000u /* or the stamps of waiting states would grow too old */
-#define ANSWER_US 2000000u
+constexpr uint64_t BURST_US = 3'000;
+constexpr uint64_t BURST_BYTES = 8192; /* the least burst: each one wakes several threads */
+#define FEW_STATES 64u                 /* on their way while clients wait, ... */
+#define SLICE_WINDOW 8u /* ... or so many for each slice: a flush must not set the pace */
+#define SLICE_STATES 4u /* in one request while clients wait, ... */
+#define BATCH_MIN 8u    /* ... and at least so many */
+/* In a longer pause, the stamps of waiting states would grow too old. */
+constexpr uint64_t PAUSE_MAX_US = 10'000'000;
+constexpr uint64_t ANSWER_US = 2'000'000;
 
 void rate_limit_init (rate_limit_t *self, size_t max)
 {

@@ -21,9 +21,11 @@
 
 #include "messages/limits.h"
 
-#define RATE_LIMIT_BYTES (4u * 1024 * 1024) /* of states on their way, unless it is a single one */
-#define RATE_LIMIT_STATE_BYTES 256u         /* a state costs this much beside its own bytes */
-#define RATE_LIMIT_DELETE_BYTES 128u        /* to be charged for each deleted record or hint */
+/* The bytes of states on their way, unless it is a single one. */
+constexpr uint64_t RATE_LIMIT_BYTES = 4 * 1024 * 1024;
+constexpr uint64_t RATE_LIMIT_STATE_BYTES = 256; /* a state costs this much beside its own bytes */
+/* The bytes that are charged for each deleted record or hint. */
+constexpr uint64_t RATE_LIMIT_DELETE_BYTES = 128;
 
 typedef struct {
     uint32_t slices;

@@ -10,8 +10,8 @@
 #define GAIN_DEVIATION 4
 #define DEVIATIONS 4
 #define FARTHER_SHARE 8u
-#define FARTHER_US 5000u
-#define TOOK_US_MAX ((uint64_t) 1 << 40) /* twelve days: no sum of these overflows */
+constexpr uint64_t FARTHER_US = 5'000;
+constexpr uint64_t TOOK_US_MAX = (uint64_t) 1 << 40; /* twelve days: no sum of these overflows */
 
 void rtt_answer (rtt_t *self, uint64_t took_us)
 {

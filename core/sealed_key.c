@@ -9,8 +9,8 @@
 
 #define MAGIC "\xff\xfesealed"
 enum { AT_HASH = 8, AT_NONCE = 12, AT_BOX = AT_NONCE + crypto_secretbox_NONCEBYTES };
-#define ADDED_BYTES (AT_BOX + crypto_secretbox_MACBYTES)
-#define SECRET_BYTES (crypto_secretbox_KEYBYTES + crypto_auth_KEYBYTES)
+constexpr uint64_t ADDED_BYTES = AT_BOX + crypto_secretbox_MACBYTES;
+constexpr uint64_t SECRET_BYTES = crypto_secretbox_KEYBYTES + crypto_auth_KEYBYTES;
 static_assert (LIMIT_KEY_BYTES + ADDED_BYTES == LIMIT_AFTER_BYTES, "each key can be sealed");
 
 bytes_t sealed_key_new (bytes_t key, bytes_t secret)

@@ -1,7 +1,7 @@
 /*  secret_change.c - see secret_change.h. */
 #include "secret_change.h"
 
-#define HEAL_MS 30000u
+constexpr uint64_t HEAL_MS = 30'000;
 
 bool secret_change_binds_new (key_stage_t stage)
 {

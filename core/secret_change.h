@@ -15,7 +15,8 @@
 
 #include "user_table.h"
 
-#define SECRET_CHANGE_RECONNECT_MS 1000u /* the time to reconnect to a member that has switched */
+/* The time to reconnect to a member that has switched. */
+constexpr uint64_t SECRET_CHANGE_RECONNECT_MS = 1'000;
 
 /* ---- a node ---- */
 

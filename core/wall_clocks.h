@@ -14,9 +14,9 @@ uint64_t wall_clocks_slowest_ms (const ring_t *ring, uint64_t wall_ms, uint64_t 
 
 /*  A node trusts its own clock if it is this near the median. A report is never early, and late by
  *  at most a probe's round trip. So a clock that is ahead gets that time in addition. */
-#define WALL_CLOCKS_TOLERANCE_MS 50u
+constexpr uint64_t WALL_CLOCKS_TOLERANCE_MS = 50;
 /*  This stands for the round trip to a member that has answered no probe yet. */
-#define WALL_CLOCKS_UNTIMED_MS 5000u
+constexpr uint64_t WALL_CLOCKS_UNTIMED_MS = 5'000;
 
 /*  The middle of the peers' clocks. A member that is away counts with its last report. */
 typedef struct {

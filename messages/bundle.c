@@ -4,8 +4,8 @@
 #include "limits.h"
 
 #define MARK 0xc2u
-#define SIZE_BYTES 2u
-#define HEAD_BYTES (1u + SIZE_BYTES) /* before the first frame */
+constexpr uint64_t SIZE_BYTES = 2;
+constexpr uint64_t HEAD_BYTES = 1 + SIZE_BYTES; /* before the first frame */
 
 void bundle_clear (bundle_t *self)
 {

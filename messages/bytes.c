@@ -9,7 +9,7 @@
 
 #include "memory.h"
 
-#define BUFFER_MIN_BYTES 256u
+constexpr uint64_t BUFFER_MIN_BYTES = 256;
 
 const shared_t bytes_alone;
 

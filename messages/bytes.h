@@ -32,7 +32,7 @@ extern const shared_t bytes_alone;
 #define BYTES_ALONE ((shared_t *) &bytes_alone)
 
 /*  Smaller runs are cheaper to copy than to share. */
-#define BYTES_SHARED_MIN 8192u
+constexpr uint64_t BYTES_SHARED_MIN = 8192;
 
 /*  A view. The caller keeps the bytes alive while the view is used. */
 bytes_t bytes_view (const void *data, size_t size);
@@ -95,7 +95,7 @@ void buffer_init (buffer_t *self, size_t maximum);
 void buffer_clear (buffer_t *self);
 /*  Empties the buffer. Frees its memory if that is over BUFFER_KEPT_BYTES, because large runs are
  *  rare. */
-#define BUFFER_KEPT_BYTES (1024u * 1024)
+constexpr uint64_t BUFFER_KEPT_BYTES = 1024 * 1024;
 void buffer_trim (buffer_t *self);
 /*  Makes room for `size` more bytes and a NUL. 0, or -1 when that would pass the maximum. */
 int buffer_reserve (buffer_t *self, size_t size);

@@ -11,8 +11,8 @@
 #include "bytes.h"
 #include "limits.h"
 
-#define CERTIFICATE_KEY_CHARS 40u /* of a key of LIMIT_PUBLIC_KEY_BYTES */
-#define CERTIFICATE_BYTES 8192u   /* more than any certificate has */
+#define CERTIFICATE_KEY_CHARS 40u            /* of a key of LIMIT_PUBLIC_KEY_BYTES */
+constexpr uint64_t CERTIFICATE_BYTES = 8192; /* more than any certificate has */
 
 typedef struct {
     uint8_t public_key[LIMIT_PUBLIC_KEY_BYTES];

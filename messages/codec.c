@@ -10,7 +10,7 @@
 #include "codec_parts.h"
 #include "memory.h"
 
-#define PRINT_RUN_BYTES 32u
+constexpr uint64_t PRINT_RUN_BYTES = 32;
 #define PRINT_LIST_COUNT 16u
 
 /*  NULL for a number. */

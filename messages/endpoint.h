@@ -12,7 +12,7 @@
 #include "limits.h"
 
 /*  Room for an endpoint that is made of any host and port, with its NUL. */
-#define ENDPOINT_TEXT_BYTES (LIMIT_ENDPOINT_BYTES + 16u)
+constexpr uint64_t ENDPOINT_TEXT_BYTES = LIMIT_ENDPOINT_BYTES + 16;
 
 typedef enum { HOST_NAME, HOST_IPV4, HOST_IPV6 } host_kind_t;
 

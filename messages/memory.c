@@ -9,9 +9,9 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#define MAPPED_BYTES_MIN (128u * 1024) /* of a table */
+constexpr uint64_t MAPPED_BYTES_MIN = 128 * 1024; /* of a table */
 
-#define CACHED_BYTES 1024u /* glibc caches blocks up to this size for each thread */
+constexpr uint64_t CACHED_BYTES = 1024; /* glibc caches blocks up to this size for each thread */
 
 [[noreturn]] static void s_exhausted (void)
 {

@@ -7,6 +7,7 @@
 #define CARTWHEEL_MEMORY_H
 
 #include <stddef.h>
+#include <stdint.h>
 
 /*  Zeroed memory for `count` items of `size` bytes; the caller frees it with free (). Ends the
  *  process without memory, or if count * size overflows. A count of 0 gives a valid pointer. */
@@ -29,7 +30,7 @@ void memory_table_free (void *table, size_t bytes);
 char *memory_string (const char *string);
 char *memory_text (const void *data, size_t size);
 
-#define MEMORY_LINE_BYTES 64u /* of a processor's cache */
+constexpr uint64_t MEMORY_LINE_BYTES = 64; /* of a processor's cache */
 
 /*  Begins to load bytes into the processor's cache, so that their misses overlap. They may reach
  *  beyond the allocation. */

@@ -10,7 +10,7 @@
 
 #include "bytes.h"
 
-#define NUMBER_TEXT_BYTES 40u
+constexpr uint64_t NUMBER_TEXT_BYTES = 40;
 
 bool number_is_valid (bytes_t value);
 /*  Returns the sum in digits, as a view of `room`. If the count is 0 or the value is no number, it

@@ -12,16 +12,16 @@
 
 #include <sys/param.h>
 
-#define NUMBER_BYTES ((size_t) 4)
-#define STEP_BYTES (3 * NUMBER_BYTES)
-#define SAMPLE_BYTES 32u
-#define COMPARED_BYTES 1024u /* patch_common compares blocks of this size, ... */
-#define COMPARED_SHARE 32u   /* ... and then of this part of it. */
-#define PASSES_MAX 32u       /* All searches together read the base at most this often. */
-#define NEAR_BYTES \
-    2048u /* A near search reads so much of the target, and twice that of the base. */
+constexpr uint64_t NUMBER_BYTES = 4;
+constexpr uint64_t STEP_BYTES = 3 * NUMBER_BYTES;
+constexpr uint64_t SAMPLE_BYTES = 32;
+constexpr uint64_t COMPARED_BYTES = 1024; /* patch_common compares blocks of this size, ... */
+#define COMPARED_SHARE 32u                /* ... and then of this part of it. */
+#define PASSES_MAX 32u /* All searches together read the base at most this often. */
+/* A near search reads so much of the target, and twice that of the base. */
+constexpr uint64_t NEAR_BYTES = 2048;
 #define NEAR_MISSES_MAX 4u /* A miss is a match that is shorter than NEAR_BYTES. */
-#define LONG_BYTES ((size_t) 8 * NEAR_BYTES)
+constexpr uint64_t LONG_BYTES = 8 * NEAR_BYTES;
 #define REST_SHARE 256u /* No search of a long base pays for so small a part of its size. */
 
 size_t patch_common (bytes_t a, bytes_t b)

@@ -15,10 +15,10 @@
 #include "limits.h"
 #include "memory.h"
 
-#define FRESH_MS 30000u
-#define DOUBT_MS 1000u
-#define RENEWING_MS 250u
-#define CONFIRMED_MS 2000u
+constexpr uint64_t FRESH_MS = 30'000;
+constexpr uint64_t DOUBT_MS = 1'000;
+constexpr uint64_t RENEWING_MS = 250;
+constexpr uint64_t CONFIRMED_MS = 2'000;
 
 typedef struct {
     char items[LIMIT_ADDRESSES_COUNT][RESOLVER_ADDRESS_BYTES];

@@ -20,7 +20,7 @@
 #include <stdint.h>
 
 /*  The longest address as text, with the name of an interface behind an IPv6 one, and its NUL. */
-#define RESOLVER_ADDRESS_BYTES 64u
+constexpr uint64_t RESOLVER_ADDRESS_BYTES = 64;
 
 typedef struct resolver resolver_t;
 

@@ -6,7 +6,7 @@
 
 #include "memory.h"
 
-#define SHORT_BYTES 32u
+constexpr uint64_t SHORT_BYTES = 32;
 
 bool score_read_leniently (bytes_t text, double *score)
 {

@@ -9,8 +9,8 @@
 
 #include "queue.h"
 
-#define BOTTLENECK_SEGMENT_BYTES 4096u
-#define BOTTLENECK_HEADER_BYTES 64u /* of ZMTP, TCP and IP, for each frame */
+constexpr uint64_t BOTTLENECK_SEGMENT_BYTES = 4096;
+constexpr uint64_t BOTTLENECK_HEADER_BYTES = 64; /* of ZMTP, TCP and IP, for each frame */
 
 typedef struct {
     letter_t *letter;  /* owned */

@@ -4,7 +4,7 @@
 #include "simulator/checkers/parked_messages.h"
 
 #define STUCK_EVERY 16u /* reads of a slow disk, of which one makes it hang */
-#define STUCK_US ((LIMIT_PARKED_MS + 2000) * 1000ull)
+constexpr uint64_t STUCK_US = (LIMIT_PARKED_MS + 2'000) * 1'000;
 
 void cold_reads_start (sim_t *sim, node_t *self)
 {

@@ -1,6 +1,7 @@
 /*  disk_faults.c - see disk_faults.h. */
 #include "disk_faults.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,10 +25,13 @@
 #include "simulator/checkers/slot_table.h"
 #include "messages/memory.h"
 
-#define CLONE_US 30000000u    /* longer than a second process takes to detect the first */
-#define ALONE_MIN_US 1000000u /* some nodes reach the others during their 3 s of asking */
-#define ALONE_MAX_US 12000000u
-#define HOME_US 2400000u /* shorter than the time for which a founder asks its seeds */
+/* This is longer than a second process takes to detect the first. */
+constexpr uint64_t CLONE_US = 30'000'000;
+/* Some nodes reach the others during their 3 s of asking. */
+constexpr uint64_t ALONE_MIN_US = 1'000'000;
+constexpr uint64_t ALONE_MAX_US = 12'000'000;
+/* This is shorter than the time for which a founder asks its seeds. */
+constexpr uint64_t HOME_US = 2'400'000;
 
 /* ---- seeds ---- */
 
@@ -472,7 +476,7 @@ void disk_faults_end_clone (sim_t *sim, uint64_t which)
 {
     node_t *twin = &sim->nodes[sim->plan.nodes_count];
     if (which == sim->score.faults[FAULT_CLONE] && twin->clone && twin->up)
-        sim_fail (sim, "identity", "after %u s a second process of a node has not ended",
+        sim_fail (sim, "identity", "after %" PRIu64 " s a second process of a node has not ended",
                   CLONE_US / 1000000);
 }
 

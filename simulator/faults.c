@@ -9,7 +9,8 @@
 #include "stub_roles.h"
 #include "network.h"
 
-#define RECOVERY_US 6000000u /* By then all nodes have noticed that a link works again. */
+/* By then all nodes have noticed that a link works again. */
+constexpr uint64_t RECOVERY_US = 6'000'000;
 
 static void s_schedule (sim_t *sim, fault_t fault)
 {

@@ -10,7 +10,7 @@
 
 #include "sim_state.h"
 
-#define NETWORK_RETRANSMIT_US 200000u /* TCP resends a lost packet after this time. */
+constexpr uint64_t NETWORK_RETRANSMIT_US = 200'000; /* TCP resends a lost packet after this time. */
 
 /*  Takes the node's id and the members from a snapshot, as an actor's transport does. */
 void network_learn (sim_t *sim, actor_t *actor, const snapshot_t *snapshot);

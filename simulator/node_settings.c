@@ -8,7 +8,7 @@
 
 #define FIRST_HUNDREDS 71u /* The ports of node1 begin at 7101, and those of node10 at 8001. */
 
-#define SUMMARY_BYTES 100u /* so that a run sees many rewrites of a summary */
+constexpr uint64_t SUMMARY_BYTES = 100; /* so that a run sees many rewrites of a summary */
 
 static void s_seed (sim_t *sim, node_t *self, size_t node)
 {

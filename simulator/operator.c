@@ -12,9 +12,9 @@
 #include "simulator/checkers/slot_table.h"
 #include "simulator/checkers/inventory.h"
 
-#define PARTED_US 10000000u /* the longest partition during a command */
+constexpr uint64_t PARTED_US = 10'000'000; /* the longest partition during a command */
 #define MEMBERS_MIN 2u
-#define RETURN_US 60000000u /* for a removed node to learn of its removal */
+constexpr uint64_t RETURN_US = 60'000'000; /* for a removed node to learn of its removal */
 
 void operator_init (sim_t *sim)
 {

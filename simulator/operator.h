@@ -12,8 +12,8 @@
 
 #include "random_clients.h"
 
-#define OPERATOR_AGAIN_US 2000000u /* until a command is repeated */
-#define OPERATOR_DISMISS_S 300u    /* for all members but one to leave */
+constexpr uint64_t OPERATOR_AGAIN_US = 2'000'000; /* until a command is repeated */
+constexpr uint64_t OPERATOR_DISMISS_S = 300;      /* for all members but one to leave */
 
 /*  A story's own way to carry out a change of its plan. Each function replaces that step of the
  *  operator, unless it is NULL. */

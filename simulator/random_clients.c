@@ -18,7 +18,7 @@
 #include "workload.h"
 #include "names.h"
 
-#define LONG_TTL_S 100000u /* no run takes so long */
+constexpr uint64_t LONG_TTL_S = 100'000; /* no run takes so long */
 
 /*  Deliberately wrong requests; s_expected has the status of each. */
 typedef enum {

@@ -24,8 +24,8 @@
 #include "simulator/checkers/hooks.h"
 #include "workload.h"
 
-#define START_US 1000000000u /* machines have been running for a while */
-#define WALL_MS 1700000000000u
+constexpr uint64_t START_US = 1'000'000'000; /* machines have been running for a while */
+constexpr uint64_t WALL_MS = 1'700'000'000'000;
 #define ACTIONS_MAX 50000000u /* a run with more actions counts as stuck */
 
 static void s_on_node (sim_t *self, action_t *action)

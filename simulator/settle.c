@@ -11,12 +11,12 @@
 #include "simulator/checkers/voting.h"
 
 #define TRIES 10
-#define TRY_US 500000u
-#define LOOK_US 200000u
-#define COMPLETE_US 300000000u /* from faults_pause to a complete cluster, at most */
-#define COMMITS 100u           /* of each node until then; slow disks need time for them */
-#define PEACE_US 180000000u
-#define MOVES_US 600000000u
+constexpr uint64_t TRY_US = 500'000;
+constexpr uint64_t LOOK_US = 200'000;
+constexpr uint64_t COMPLETE_US = 300'000'000; /* from faults_pause to a complete cluster, at most */
+#define COMMITS 100u /* of each node until then; slow disks need time for them */
+constexpr uint64_t PEACE_US = 180'000'000;
+constexpr uint64_t MOVES_US = 600'000'000;
 
 status_t settle_try (sim_t *sim, request_spec_t *spec, const node_t *node)
 {

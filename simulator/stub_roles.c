@@ -7,8 +7,8 @@
 #include "simulator/checkers/early_states.h"
 #include "simulator/checkers/merkle_trees.h"
 
-#define BEAT_US 1000000
-#define PLENTY_BYTES ((uint64_t) 1 << 40)
+constexpr uint64_t BEAT_US = 1'000'000;
+constexpr uint64_t PLENTY_BYTES = (uint64_t) 1 << 40;
 
 static void s_send (sim_t *sim, node_t *self, role_id_t from, role_id_t to, message_t **message_p)
 {

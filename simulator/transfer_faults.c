@@ -5,8 +5,8 @@
 
 #include "simulator/checkers/slot_table.h"
 
-#define EFFECTS_MAX 12u  /* that are carried out before the node dies */
-#define SECRET_US 20000u /* longer than most rows take to the taker */
+#define EFFECTS_MAX 12u                /* that are carried out before the node dies */
+constexpr uint64_t SECRET_US = 20'000; /* longer than most rows take to the taker */
 
 const char *step_name (move_step_t step)
 {

@@ -15,14 +15,15 @@
 #include "sim_node.h"
 #include "simulator/checkers/inventory.h"
 
-#define LOOK_US 100000u
-#define WELL_MS 180000u    /* after the load, at most */
-#define AFTERWARDS_S 1200u /* the longest time that the checkers take after the load */
-#define FILL_US 500000u    /* enough to give each key its first value */
-#define FILL_THINK_US 10000u
-#define SPREAD_US 300000000u /* until each region has its replicas, at most */
-#define DRAWN 4u             /* random troubles */
-#define TEXT_BYTES 1000u
+constexpr uint64_t LOOK_US = 100'000;
+constexpr uint64_t WELL_MS = 180'000; /* after the load, at most */
+/* The longest time that the checkers take after the load. */
+constexpr uint64_t AFTERWARDS_S = 1'200;
+constexpr uint64_t FILL_US = 500'000; /* enough to give each key its first value */
+constexpr uint64_t FILL_THINK_US = 10'000;
+constexpr uint64_t SPREAD_US = 300'000'000; /* until each region has its replicas, at most */
+#define DRAWN 4u                            /* random troubles */
+constexpr uint64_t TEXT_BYTES = 1'000;
 
 /* ---- the plan ---- */
 

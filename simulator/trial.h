@@ -13,12 +13,12 @@
 
 #define TRIAL_CLIENTS 8u
 #define TRIAL_KEYS 100u
-#define TRIAL_VALUE_BYTES 1000u
+constexpr uint64_t TRIAL_VALUE_BYTES = 1'000;
 #define TRIAL_REQUESTS 6000u /* approximately, for any duration */
-#define TRIAL_LINK_MIN_US 100u
-#define TRIAL_LINK_MAX_US 300u
-#define TRIAL_REMOTE_US 40000u /* between regions, each way */
-#define TRIAL_FLUSH_MAX_US 2000u
+constexpr uint64_t TRIAL_LINK_MIN_US = 100;
+constexpr uint64_t TRIAL_LINK_MAX_US = 300;
+constexpr uint64_t TRIAL_REMOTE_US = 40'000; /* between regions, each way */
+constexpr uint64_t TRIAL_FLUSH_MAX_US = 2'000;
 #define TRIAL_TROUBLES 32u
 #define TRIAL_PARTITIONS 1024u /* at most: more take longer and show nothing new */
 

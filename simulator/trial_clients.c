@@ -7,9 +7,10 @@
 #include "messages/memory.h"
 #include "workload.h"
 
-#define LOOK_US 100000u /* the time to notice a broken connection, or to try another one */
-#define PATIENCE 3u     /* a client gives up after so many time-outs of a node */
-#define PATIENCE_MIN_US 3000000u
+/* The time to notice a broken connection, or to try another one. */
+constexpr uint64_t LOOK_US = 100'000;
+#define PATIENCE 3u /* a client gives up after so many time-outs of a node */
+constexpr uint64_t PATIENCE_MIN_US = 3'000'000;
 #define WRITES_PERCENT 40u
 #define DELETES_PERCENT 10u
 

@@ -6,7 +6,7 @@
 #include <sys/epoll.h>
 #include <time.h>
 
-#define PAUSE_NS 10000000L
+constexpr int64_t PAUSE_NS = 10'000'000;
 #define TRIES_MAX 1000u
 
 bool file_limit_wait (int error, unsigned *tries)

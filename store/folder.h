@@ -23,7 +23,8 @@
 #define FOLDER_LOCK "lock"
 #define FOLDER_FORMER_MEMBERS "legacy"
 #define FOLDER_SECURED "secured"
-#define FOLDER_SECURED_BYTES (1u << 20) /* at most; enough for 5,000 changes of the secret */
+/* This maximum is enough for 5,000 changes of the secret. */
+constexpr uint64_t FOLDER_SECURED_BYTES = 1 << 20;
 
 /*  These four work on the file `name` in the folder, and return -1 with errno on failure. */
 int folder_path (const char *folder, const char *name, char path[PATH_MAX]);

@@ -8,10 +8,10 @@
 
 #include "messages/memory.h"
 
-#define WAYS 8u           /* places that a key can have; no two of them have the same tag */
-#define PLACE_BYTES 256u  /* of the ring, for each place */
-#define ADMISSION_BITS 4u /* one miss in 16 is copied */
-#define RENEWAL_SHARE 4u  /* of the ring: its oldest part, in which a copy that is read moves */
+#define WAYS 8u /* places that a key can have; no two of them have the same tag */
+constexpr uint64_t PLACE_BYTES = 256; /* of the ring, for each place */
+#define ADMISSION_BITS 4u             /* one miss in 16 is copied */
+#define RENEWAL_SHARE 4u /* of the ring: its oldest part, in which a copy that is read moves */
 #define NOWHERE SIZE_MAX
 
 typedef struct {

@@ -14,9 +14,9 @@
 #include "messages/bytes.h"
 
 #define HOT_RECORDS_SHARE 16u /* of the store's cache: so much memory is taken beside it */
-#define HOT_RECORDS_BYTES_MAX (8u << 20)
-#define HOT_RECORDS_BYTES_MIN (64u << 10)
-#define HOT_RECORDS_RECORD_BYTES 8192u /* with its key; a larger one is not copied */
+constexpr uint64_t HOT_RECORDS_BYTES_MAX = 8 << 20;
+constexpr uint64_t HOT_RECORDS_BYTES_MIN = 64 << 10;
+constexpr uint64_t HOT_RECORDS_RECORD_BYTES = 8192; /* with its key; a larger one is not copied */
 
 typedef struct hot_records hot_records_t;
 

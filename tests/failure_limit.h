@@ -2,9 +2,10 @@
 #ifndef CARTWHEEL_TEST_FAILURE_LIMIT_H
 #define CARTWHEEL_TEST_FAILURE_LIMIT_H
 
+#include <stdint.h>
 #include <unistd.h>
 
-#define FAILURE_LIMIT_S 15u
+constexpr uint64_t FAILURE_LIMIT_S = 15;
 
 /*  SIGALRM ends the process after that time. An earlier alarm stays. */
 static inline void failure_limit_begin (void)

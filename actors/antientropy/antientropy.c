@@ -15,14 +15,15 @@
 #include "messages/memory.h"
 #include "antientropy_state.h"
 
-#define ACTIVE_COUNT 4u     /* exchanges at once, without those that rest */
-#define REBUILDS_FEW 16u    /* rebuilds at once, unless the slots are small */
-#define SMALL_KEYS 4u       /* times s_rebuilds_max: a copy of fewer keys is small */
-#define SMALL_LEAVES 64u    /* a copy of up to so many differing leaves is small */
-#define SMALL_BYTES 262144u /* a comparison that has fetched more gives way to small copies, ... */
-#define YIELD_US 3000000u   /* ... for so long at a time */
-#define PROGRESS_US 1000000u
-#define FOLLOW_US 100000u /* between two schedules while only slots change */
+#define ACTIVE_COUNT 4u  /* exchanges at once, without those that rest */
+#define REBUILDS_FEW 16u /* rebuilds at once, unless the slots are small */
+#define SMALL_KEYS 4u    /* times s_rebuilds_max: a copy of fewer keys is small */
+#define SMALL_LEAVES 64u /* a copy of up to so many differing leaves is small */
+/* A comparison that has fetched more gives way to small copies, ... */
+constexpr uint64_t SMALL_BYTES = 262'144;
+constexpr uint64_t YIELD_US = 3'000'000; /* ... for so long at a time */
+constexpr uint64_t PROGRESS_US = 1'000'000;
+constexpr uint64_t FOLLOW_US = 100'000; /* between two schedules while only slots change */
 
 /* ---- life ---- */
 

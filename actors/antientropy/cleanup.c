@@ -7,17 +7,20 @@
 #include "antientropy_state.h"
 
 /*  The scan is periodic, so the one timer that it needs anyway also repeats a lost request. */
-#define LOOK_US 2000000u      /* between two scans of all partitions, ... */
-#define LOOK_MAX_US 64000000u /* ... doubled up to this while they find nothing */
-#define SOON_US 100000u       /* until the next one, after the ring of a leaving node has changed */
-#define ANSWER_US 5000000u    /* a request without an answer is sent again */
-#define PATIENCE_US 20000000u /* for an owner out of reach, if a slot was vacated */
-#define SNAPSHOT_US 1000000u  /* The replica may learn of a new ring this much later. */
-#define OURS UINT64_MAX       /* This value in `left_us` means that the node has a slot there. */
+constexpr uint64_t LOOK_US = 2'000'000;      /* between two scans of all partitions, ... */
+constexpr uint64_t LOOK_MAX_US = 64'000'000; /* ... doubled up to this while they find nothing */
+/* The time until the next round, after the ring of a leaving node has changed. */
+constexpr uint64_t SOON_US = 100'000;
+constexpr uint64_t ANSWER_US = 5'000'000;    /* a request without an answer is sent again */
+constexpr uint64_t PATIENCE_US = 20'000'000; /* for an owner out of reach, if a slot was vacated */
+/* The replica may learn of a new ring this much later. */
+constexpr uint64_t SNAPSHOT_US = 1'000'000;
+#define OURS UINT64_MAX /* This value in `left_us` means that the node has a slot there. */
 
-#define YIELD_US 300000000u     /* half the time after which a purge counts as overdue */
-#define YIELD_DIVISOR 32u       /* Deletes that yield keep this part of `repair/rate`. */
-#define SERIES_GAP_US 60000000u /* After so long without a delete, a new series begins. */
+constexpr uint64_t YIELD_US = 300'000'000; /* half the time after which a purge counts as overdue */
+#define YIELD_DIVISOR 32u                  /* Deletes that yield keep this part of `repair/rate`. */
+/* After so long without a delete, a new series begins. */
+constexpr uint64_t SERIES_GAP_US = 60'000'000;
 
 void cleanup_clear (cleanup_t *self)
 {

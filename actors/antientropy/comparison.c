@@ -8,12 +8,13 @@
 #include "core/merkle.h"
 #include "antientropy_state.h"
 
-#define BRANCHES_US 2000000u
-#define LEAVES_US 4000000u /* a whole leaf is looked at, however many keys it has */
-#define REST_US 1000000u
-#define BEGIN_BYTES 2048u /* charged to the rate limit for the descent */
-#define LEAF_BYTES 64u    /* ... and for a leaf when it is asked for, so that few ask at once */
-#define ENTRY_BYTES sizeof (leaf_entry_t)
+constexpr uint64_t BRANCHES_US = 2'000'000;
+constexpr uint64_t LEAVES_US = 4'000'000; /* a whole leaf is looked at, however many keys it has */
+constexpr uint64_t REST_US = 1'000'000;
+constexpr uint64_t BEGIN_BYTES = 2048; /* charged to the rate limit for the descent */
+/* The bytes that are counted for a leaf when it is asked for, so that few ask at once. */
+constexpr uint64_t LEAF_BYTES = 64;
+constexpr uint64_t ENTRY_BYTES = sizeof (leaf_entry_t);
 
 /* ---- life ---- */
 

@@ -9,8 +9,8 @@
 #include "core/key/object.h"
 #include "antientropy_state.h"
 
-#define FETCH_KEYS 64u      /* in one request, so that no client's read waits long behind it */
-#define FETCH_US 8000000u   /* for 4 MB, and for the requests before them */
+#define FETCH_KEYS 64u /* in one request, so that no client's read waits long behind it */
+constexpr uint64_t FETCH_US = 8'000'000; /* for 4 MB, and for the requests before them */
 #define LOSSES_COUNT 64u    /* after so many refused or lost states the comparison is given up */
 #define PARCELS_A_KEY SIDES /* a merged state for each side */
 

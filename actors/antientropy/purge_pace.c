@@ -1,8 +1,9 @@
 /*  purge_pace.c - see purge_pace.h. */
 #include "purge_pace.h"
 
-#define DEMAND_MS 8000u            /* The demand is a moving average over this time. */
-#define DEMAND_GAP_MS 30000u       /* Searches were stopped, and the writes since are not recent. */
+constexpr uint64_t DEMAND_MS = 8'000; /* The demand is a moving average over this time. */
+/* Searches were stopped, and the writes since are not recent. */
+constexpr uint64_t DEMAND_GAP_MS = 30'000;
 #define DEMAND_KEYS_MAX 100000000u /* between two replies; more could overflow */
 #define DEMAND_SCALE 1000000u      /* The average counts millionths of a key. */
 

@@ -3,9 +3,9 @@
 
 #include "antientropy_state.h"
 
-#define PASS_US UINT64_C (15000000)
-#define SEARCH_US 5000000u /* time-out of a reply of the replica here */
-#define REST_KEY_US 400u   /* about 50 times the cost of finding a key */
+constexpr uint64_t PASS_US = 15'000'000;
+constexpr uint64_t SEARCH_US = 5'000'000; /* time-out of a reply of the replica here */
+constexpr uint64_t REST_KEY_US = 400;     /* about 50 times the cost of finding a key */
 
 void purge_pass_stop (purge_pass_t *self)
 {

@@ -11,9 +11,10 @@
 #include "core/voters.h"
 #include "antientropy_state.h"
 
-#define AGAIN_US 1000000u
-#define PATIENCE_US 5000000u /* a slot in DOUBT waits so long for owners and their tables */
-#define LOOKS_COUNT 256u     /* slots that one step examines */
+constexpr uint64_t AGAIN_US = 1'000'000;
+/* A slot in DOUBT waits so long for owners and their tables. */
+constexpr uint64_t PATIENCE_US = 5'000'000;
+#define LOOKS_COUNT 256u /* slots that one step examines */
 
 /* ---- life ---- */
 

@@ -7,8 +7,8 @@
 #include "messages/memory.h"
 #include "antientropy_state.h"
 
-#define ANSWER_US 2000000u
-#define ROOT_BYTES 16u
+constexpr uint64_t ANSWER_US = 2'000'000;
+constexpr uint64_t ROOT_BYTES = 16;
 
 void roots_ask (root_query_t *self, pair_t **pairs_p, size_t count, antientropy_t *actor)
 {

@@ -6,16 +6,19 @@
 
 #include "messages/memory.h"
 
-#define TENTH_US 100000u
+constexpr uint64_t TENTH_US = 100'000;
 #define IN_COMPARISON UINT32_MAX /* schedule_pair_t.due of a pair that is being compared */
 #define NEVER (UINT32_MAX - 1)   /* `due` of a pair that the other owner begins */
 #define NO_DOUBT UINT32_MAX /* This value in schedule_pair_t.doubt means that there is no doubt. */
-#define SOON_US 1000000u
-#define AFTER_YOU_US 3000000u /* for the other owner to begin, if it saw the same change */
-#define WAIT_US 4000000u      /* All members hear of a backlog of hints within this time. */
-#define STALL_US 10000000u    /* A delivery of hints may begin late or stall for so long. */
-#define RETRY_US 1000000u
-#define RETRY_MAX_US 60000000u
+constexpr uint64_t SOON_US = 1'000'000;
+/* The wait for the other owner to begin, if it saw the same change. */
+constexpr uint64_t AFTER_YOU_US = 3'000'000;
+/* All members hear of a backlog of hints within this time. */
+constexpr uint64_t WAIT_US = 4'000'000;
+/* A delivery of hints may begin late or stall for so long. */
+constexpr uint64_t STALL_US = 10'000'000;
+constexpr uint64_t RETRY_US = 1'000'000;
+constexpr uint64_t RETRY_MAX_US = 60'000'000;
 #define LOOKS_COUNT 65536u /* pairs that one step examines */
 #define AHEAD_SHARE 20u    /* a query includes pairs due within this share of the interval */
 

@@ -7,8 +7,9 @@
 #include "actors/coordinator/load/paths.h"
 #include "reply.h"
 
-#define TICK_US 1000000u
-#define NEWS_US 1500000u   /* after the first ring, until peers have told of their clients */
+constexpr uint64_t TICK_US = 1'000'000;
+/* The wait after the first ring, until peers have told of their clients. */
+constexpr uint64_t NEWS_US = 1'500'000;
 #define MANY_HINTS 100u    /* a second: anti-entropy waits for such a delivery */
 #define SLICE_REPAIRS 256u /* a second */
 

@@ -4,8 +4,9 @@
 #include "rpc.h"
 #include "fanout.h"
 
-#define BYPASS_US 200000u  /* A bypass has this time in addition to the owner's own time-out. */
-#define SILENT_US 5000000u /* Gossip finds a frozen owner down within this time. */
+/* A bypass has this time in addition to the owner's own time-out. */
+constexpr uint64_t BYPASS_US = 200'000;
+constexpr uint64_t SILENT_US = 5'000'000; /* Gossip finds a frozen owner down within this time. */
 
 /*  Returns the other node of the region that has last answered this operation, or 0. Its link from
  *  here is the most likely to work. */

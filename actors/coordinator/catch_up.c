@@ -10,7 +10,8 @@
 #include "messages/memory.h"
 #include "warmup.h"
 
-#define AGAIN_US 50000u /* After each such time, a ping shows whether a read is lost. */
+/* After each such time, a ping shows whether a read is lost. */
+constexpr uint64_t AGAIN_US = 50'000;
 /*  The search may take these quarters of the remaining time. A write has more to do after it. */
 #define READ_QUARTERS 3u
 #define WRITE_QUARTERS 2u

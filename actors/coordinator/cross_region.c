@@ -4,12 +4,14 @@
 #include "actors/coordinator/load/memory_budget.h"
 #include "actors/coordinator/load/pings.h"
 
-#define QUEUED_US 1000000u       /* A link is not clear if an unanswered state is this old, ... */
-#define QUEUED_BYTES (16u << 20) /* ... or if this many bytes are unanswered. */
-#define LOST_US 10000000u        /* A link counts as empty this long after the last send. */
-#define WAIT_US 5000000u         /* from the start; the stamp of a hint is still good then */
-#define HINT_US 1000000u         /* A write gets this time after WAIT_US to store its hint. */
-#define LOOK_US 250000u          /* A waiting write checks s_needs_room this often. */
+/* A link is not clear if an unanswered state is this old, ... */
+constexpr uint64_t QUEUED_US = 1'000'000;
+constexpr uint64_t QUEUED_BYTES = 16 << 20; /* ... or if this many bytes are unanswered. */
+constexpr uint64_t LOST_US = 10'000'000; /* A link counts as empty this long after the last send. */
+constexpr uint64_t WAIT_US = 5'000'000; /* from the start; the stamp of a hint is still good then */
+/* A write gets this time after WAIT_US to store its hint. */
+constexpr uint64_t HINT_US = 1'000'000;
+constexpr uint64_t LOOK_US = 250'000; /* A waiting write checks s_needs_room this often. */
 
 /* ---- a link ---- */
 

@@ -12,7 +12,8 @@
 
 #include "coordinator_state.h"
 
-#define CROSS_REGION_LARGE_BYTES 8192u /* smaller states are part of the usual response time */
+/* Smaller states are part of the usual response time. */
+constexpr uint64_t CROSS_REGION_LARGE_BYTES = 8192;
 
 /*  Sets RESULT_DOWN for each distant owner that should get the state from a hint instead. Returns
  *  true if there was one. */

@@ -14,11 +14,13 @@
 /*  So many keys are read at a time. The first ones show how large the states are. */
 #define WINDOW_MIN 4u
 #define WINDOW_MAX 32u
-#define WINDOW_BYTES (1u << 20) /* of one owner's states */
+constexpr uint64_t WINDOW_BYTES = 1 << 20; /* of one owner's states */
 
-#define PAGE_US 100000u /* After this time, a page that has got past its first key is sent. */
-#define AGAIN_US 50000u /* After each such time, a ping shows whether a read is lost. */
-#define STALL_SHARE 4u  /* An owner has failed if it is silent for this share of the time-out. */
+/* After this time, a page that has got past its first key is sent. */
+constexpr uint64_t PAGE_US = 100'000;
+/* After each such time, a ping shows whether a read is lost. */
+constexpr uint64_t AGAIN_US = 50'000;
+#define STALL_SHARE 4u /* An owner has failed if it is silent for this share of the time-out. */
 
 typedef struct {
     bytes_t key;

@@ -17,7 +17,7 @@
 
 /*  An owner with a newer ring is asked again after this time. The next snapshot comes sooner,
  *  unless the rows were lost on their way to gossip. */
-#define FENCE_BEHIND_US 20000u
+constexpr uint64_t FENCE_BEHIND_US = 20'000;
 
 /*  Sets which slots the operation asks and how many it needs, by the present ring
  *  (core/quorum_rule.h). */

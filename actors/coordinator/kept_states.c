@@ -12,8 +12,9 @@
 #include "handler.h"
 
 #define TRUST_MAX 2u
-#define BUSY_US 1000000u
-#define PREFIXES_BYTES (LIMIT_PREFIXES_COUNT * sizeof (key_name_t) + LIMIT_PREFIXES_BYTES)
+constexpr uint64_t BUSY_US = 1'000'000;
+constexpr uint64_t PREFIXES_BYTES =
+    LIMIT_PREFIXES_COUNT * sizeof (key_name_t) + LIMIT_PREFIXES_BYTES;
 
 void kept_states_init (kept_states_t *self, const settings_t *settings, uint64_t memory_bytes)
 {

@@ -19,9 +19,10 @@
 #include "core/settings.h"
 #include "operation.h"
 
-#define KEPT_STATES_BYTES (32u << 20) /* less in a node with little memory (core/memory_share.h) */
-#define KEPT_STATES_MIN_BYTES 8192u   /* A smaller state is cheap to fetch. */
-#define KEPT_STATES_IDLE_US 60000000u
+/* A node with little memory keeps less (core/memory_share.h). */
+constexpr uint64_t KEPT_STATES_BYTES = 32 << 20;
+constexpr uint64_t KEPT_STATES_MIN_BYTES = 8192; /* A smaller state is cheap to fetch. */
+constexpr uint64_t KEPT_STATES_IDLE_US = 60'000'000;
 #define KEPT_STATES_BUCKETS_COUNT 1024u
 
 /*  The coordinator reuses these facts about the whole key until a version expires. */

@@ -15,10 +15,10 @@
 
 #include "coordinator_state.h"
 
-#define OVERWRITE_LEASE_MS 150u
+constexpr int64_t OVERWRITE_LEASE_MS = 150;
 /*  The wait is longer than a lease, because a request's `until` is too late by the duration of the
  *  earlier request from which the client learned this node's clock. */
-#define OVERWRITE_WAIT_MS LIMIT_REPLACE_WAIT_MS
+constexpr uint64_t OVERWRITE_WAIT_MS = LIMIT_REPLACE_WAIT_MS;
 static_assert (OVERWRITE_WAIT_MS > OVERWRITE_LEASE_MS, "no first try outlasts the wait");
 
 /*  Call it after the lookup. Returns false if the write must be refused, because that could not

@@ -9,8 +9,9 @@
 #include "messages/memory.h"
 #include "reply.h"
 
-#define FORMER_US 60000000u /* `secret finish` waits this long after a use of old credentials. */
-#define NOTE_US 10000000u   /* between two reports of a token's use */
+/* `secret finish` waits this long after a use of old credentials. */
+constexpr uint64_t FORMER_US = 60'000'000;
+constexpr uint64_t NOTE_US = 10'000'000; /* between two reports of a token's use */
 
 /*  A rule says which tokens may send an op. An operator's token may send all ops. */
 typedef enum {

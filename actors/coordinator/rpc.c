@@ -7,25 +7,26 @@
 #include "fence.h"
 #include "actors/coordinator/load/pings.h"
 
-#define FIRST_READ_US 50000u   /* the time-out of a peer that has not answered yet */
-#define FIRST_MINT_US 100000u  /* most mints are answered before they are flushed */
-#define FIRST_WRITE_US 400000u /* the first flush of a busy disk can take long */
-#define BYTES_A_US 16u         /* bytes of a state for each microsecond more, ... */
-#define QUEUED_A_US 128u       /* ... and bytes in progress before it */
-#define EDITS_A_STEP 100u      /* Each group of this many changes in a write ... */
-#define EDITS_STEP_US 10000u   /* ... adds this time to the write's time-outs. */
+constexpr uint64_t FIRST_READ_US = 50'000;   /* the time-out of a peer that has not answered yet */
+constexpr uint64_t FIRST_MINT_US = 100'000;  /* most mints are answered before they are flushed */
+constexpr uint64_t FIRST_WRITE_US = 400'000; /* the first flush of a busy disk can take long */
+constexpr uint64_t BYTES_A_US = 16;          /* bytes of a state for each microsecond more, ... */
+constexpr uint64_t QUEUED_A_US = 128;        /* ... and bytes in progress before it */
+#define EDITS_A_STEP 100u                    /* Each group of this many changes in a write ... */
+constexpr uint64_t EDITS_STEP_US = 10'000;   /* ... adds this time to the write's time-outs. */
 /* a scan takes longer than the requests from which time-outs are learned */
-#define SCAN_US 50000u
+constexpr uint64_t SCAN_US = 50'000;
 /* number of tries; after that, each time-out is twice as long as the one before */
 #define BACKOFF_FROM 2u
 #define BACKOFF_MAX 4u
 #define TRIES_MAX 3u /* after so many time-outs, the operation no longer counts on the node */
 /* if a tick is so late, this node was suspended: that says nothing about others */
-#define LAG_US 100000u
-#define LAG_GRACE_US 20000u
-#define LOADED_LOOK_US 50000u /* between two checks of a write at a loaded replica */
-#define STAMP_SLACK_MS 500u   /* the age of a stamp lacks the time that it was on its way */
-#define BACKLOG_US 200000u    /* One pause explains no queue of this length. */
+constexpr uint64_t LAG_US = 100'000;
+constexpr uint64_t LAG_GRACE_US = 20'000;
+constexpr uint64_t LOADED_LOOK_US = 50'000; /* between two checks of a write at a loaded replica */
+/* The age of a stamp lacks the time that it was on its way. */
+constexpr uint64_t STAMP_SLACK_MS = 500;
+constexpr uint64_t BACKLOG_US = 200'000; /* One pause explains no queue of this length. */
 
 /*  While the replica here has a backlog, pings tell peer_health_order whether other owners have
  *  less. Hints can keep it that busy under a light load, when nothing else sends pings. */

@@ -4,11 +4,14 @@
 #include "fence.h"
 
 /* These three times count from the first ring of this process. */
-#define GREETINGS_US 1000000u  /* By then, all running members have connected and answered. */
-#define FOUND_DOWN_US 5000000u /* A member that is still silent then counts as down. */
-#define WARMUP_US 6000000u     /* A slot in doubt waits 5 s for an owner that is down. */
+/* By then, all running members have connected and answered. */
+constexpr uint64_t GREETINGS_US = 1'000'000;
+/* A member that is still silent then counts as down. */
+constexpr uint64_t FOUND_DOWN_US = 5'000'000;
+constexpr uint64_t WARMUP_US = 6'000'000; /* A slot in doubt waits 5 s for an owner that is down. */
 
-#define RETRY_US 10000u /* A waiting operation checks this often whether it may begin. */
+/* A waiting operation checks this often whether it may begin. */
+constexpr uint64_t RETRY_US = 10'000;
 #define WORK_SHARE 8u
 
 bool warmup_is_unheard (const coordinator_t *self, uint64_t node)

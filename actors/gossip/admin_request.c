@@ -13,7 +13,7 @@
 #include "core/capabilities.h"
 #include "core/ring.h"
 
-#define STAY_US 10000000u /* for a later member to announce that it stays */
+constexpr uint64_t STAY_US = 10'000'000; /* for a later member to announce that it stays */
 
 /*  Whether it has the form tcp://HOST:PORT. The host is looked up when the node connects. */
 static bool s_is_endpoint (bytes_t text)

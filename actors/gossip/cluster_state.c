@@ -10,7 +10,7 @@
 #include "core/hash.h"
 #include "core/ring.h"
 
-#define SLOT_BYTES 34u /* size of a row as it is hashed */
+constexpr uint64_t SLOT_BYTES = 34; /* size of a row as it is hashed */
 
 #define END_SHIFT 62u /* above all versions, for a row that is final */
 /* number of fields of a member that its revision covers; all releases must agree on it */

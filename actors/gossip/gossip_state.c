@@ -7,7 +7,7 @@
 #include "core/hash.h"
 #include "messages/memory.h"
 
-#define COMPLAINT_US 10000000u /* between two lines about the same node */
+constexpr uint64_t COMPLAINT_US = 10'000'000; /* between two lines about the same node */
 
 uint64_t gossip_cluster (const gossip_t *self)
 {

@@ -29,7 +29,7 @@
 
 #define GOSSIP_PROTOCOL 2u
 #define GOSSIP_COMPLAINTS 32
-#define GOSSIP_SECOND_US 1000000u
+constexpr uint64_t GOSSIP_SECOND_US = 1'000'000;
 
 typedef enum {
     GOSSIP_LOADING,    /* asks the replica what the folder remembers */

@@ -11,12 +11,13 @@
 #include "core/ring.h"
 
 #define PUSHES 3
-#define ODDS 10               /* one second in so many has these extra greetings */
-#define ANYWHERE_S 30u        /* one second in so many, any member may get news */
-#define LAG_PERIOD_S 6u       /* a lagging node greets a down member once in so many seconds */
-#define MEMBERS_MAX 1024u     /* rows in a message: within LIMIT_GOSSIP_FRAME_BYTES */
-#define ROW_PAUSE_US 250u     /* for each slot row that a digest called for, ... */
-#define PAUSE_MAX_US 6000000u /* ... up to this */
+#define ODDS 10                     /* one second in so many has these extra greetings */
+constexpr uint64_t ANYWHERE_S = 30; /* one second in so many, any member may get news */
+/* A lagging node greets a down member once in so many seconds. */
+constexpr uint64_t LAG_PERIOD_S = 6;
+#define MEMBERS_MAX 1024u              /* rows in a message: within LIMIT_GOSSIP_FRAME_BYTES */
+constexpr uint64_t ROW_PAUSE_US = 250; /* for each slot row that a digest called for, ... */
+constexpr uint64_t PAUSE_MAX_US = 6'000'000; /* ... up to this */
 
 /* ---- rows on their way out ---- */
 

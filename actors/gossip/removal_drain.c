@@ -5,10 +5,11 @@
 #include "hello.h"
 #include "removal.h"
 
-#define PATIENCE_US 30000000u /* for a member to admit the node */
-#define LATE_US 3000000u      /* the longest pause between two checks, which are a second apart */
-#define MIN_WEIGHT 0.01       /* so that no slot moves because of it */
-#define NEWS_US 3000000u      /* for the other members to learn that it has left */
+constexpr uint64_t PATIENCE_US = 30'000'000; /* for a member to admit the node */
+/* The longest pause between two checks, which are a second apart. */
+constexpr uint64_t LATE_US = 3'000'000;
+#define MIN_WEIGHT 0.01                 /* so that no slot moves because of it */
+constexpr uint64_t NEWS_US = 3'000'000; /* for the other members to learn that it has left */
 
 /*  Notes since when all members are in reach, and when that was long enough to compare each
  *  replica. */

@@ -9,23 +9,32 @@
 #include "core/key_pace.h"
 #include "handoff_state.h"
 
-#define OUTSTANDING_COUNT 64u   /* states in flight to this region; see also rate_limit.h */
-#define PAGE_US 10000000u       /* An older page is fetched again, with newer stamps. */
-#define PAGE_HINTS 128u         /* in a page, so that it delays no read for long */
-#define WALK_US 5000000u        /* between walks, because new hints arrive at any time */
-#define WALK_MAX_US 60000000u   /* the longest pause between walks */
-#define SEARCH_PAUSE_US 1000u   /* added to the pause for each search of the last walk */
-#define SOON_US 1000000u        /* the pause after a walk that delivered only some hints */
-#define WINDOW_MIN_BYTES 32768u /* at the start of a walk, and always for a distant node */
-#define QUEUED_US 300000u       /* The window grows while states queue for less than this. */
-#define NEAR_QUEUED_US 100000u  /* Likewise for a near node, beyond twice its quickest answer. */
-#define DISTANCE_MAX_US 500000u /* Any round-trip time beyond this counts as queueing. */
-#define LOST_US 5000000u        /* A state for a distant node is lost after this time, ... */
-#define LOST_KIB_US 16000u      /* ... plus this time for each KiB in flight, ... */
-#define LOST_MAX_US 20000000u   /* ... up to this limit, within which its stamp is valid. */
-#define RETRY_KIB_US 64000u     /* for each KiB, if a near node has failed in the last walk */
-#define GROUP_US 20000u         /* The paced hints of this time go together, to share flushes. */
-#define BACKLOG_US 500000u      /* A walk that takes longer has a backlog. */
+#define OUTSTANDING_COUNT 64u /* states in flight to this region; see also rate_limit.h */
+constexpr uint64_t PAGE_US = 10'000'000; /* An older page is fetched again, with newer stamps. */
+#define PAGE_HINTS 128u                  /* in a page, so that it delays no read for long */
+constexpr uint64_t WALK_US = 5'000'000;  /* between walks, because new hints arrive at any time */
+constexpr uint64_t WALK_MAX_US = 60'000'000; /* the longest pause between walks */
+/* This is added to the pause for each search of the last walk. */
+constexpr uint64_t SEARCH_PAUSE_US = 1'000;
+constexpr uint64_t SOON_US = 1'000'000; /* the pause after a walk that delivered only some hints */
+/* The window at the start of a walk, and always for a distant node. */
+constexpr uint64_t WINDOW_MIN_BYTES = 32'768;
+/* The window grows while states queue for less than this. */
+constexpr uint64_t QUEUED_US = 300'000;
+/* Likewise for a near node, beyond twice its quickest answer. */
+constexpr uint64_t NEAR_QUEUED_US = 100'000;
+/* Any round-trip time beyond this counts as queueing. */
+constexpr uint64_t DISTANCE_MAX_US = 500'000;
+/* A state for a distant node is lost after this time, ... */
+constexpr uint64_t LOST_US = 5'000'000;
+constexpr uint64_t LOST_KIB_US = 16'000; /* ... plus this time for each KiB in flight, ... */
+/* ... up to this limit, within which its stamp is valid. */
+constexpr uint64_t LOST_MAX_US = 20'000'000;
+/* The time for each KiB, if a near node has failed in the last walk. */
+constexpr uint64_t RETRY_KIB_US = 64'000;
+/* The paced hints of this time go together, to share flushes. */
+constexpr uint64_t GROUP_US = 20'000;
+constexpr uint64_t BACKLOG_US = 500'000; /* A walk that takes longer has a backlog. */
 
 /*  The hint that an entry of `in_flight` carries. */
 typedef struct {

@@ -1,8 +1,9 @@
 /*  budget.c - see budget.h. */
 #include "budget.h"
 
-#define CLIENTS_US 100000u /* Clients count as present for this long after a request. */
-#define REST_MAX_US 5000000u
+/* Clients count as present for this long after a request. */
+constexpr uint64_t CLIENTS_US = 100'000;
+constexpr uint64_t REST_MAX_US = 5'000'000;
 #define OVERTAKERS_PER_SLICE 64u
 /*  One message can make a key that needs two purges, each with a search and two steps. */
 #define PURGE_KEYS_PER_OVERTAKER 8u

@@ -12,11 +12,11 @@
 
 #include <stdint.h>
 
-#define BUDGET_PAGE_US 40u /* A page from the disk costs about this much CPU time. */
+constexpr uint64_t BUDGET_PAGE_US = 40; /* A page from the disk costs about this much CPU time. */
 
 /*  A slice of the backlog is one request, or several writes up to these limits. */
 #define BUDGET_SLICE_WRITES 8u
-#define BUDGET_SLICE_BYTES 65536u
+constexpr uint64_t BUDGET_SLICE_BYTES = 65'536;
 
 /*  A slice of a purge by age, or of its search, has this many keys. */
 #define BUDGET_PURGE_KEYS 32u
@@ -24,7 +24,7 @@
 /*  While clients are present, all exports together have one disk read under way (parking.h). It has
  *  these limits, because a client's request waits behind all answers that follow it. */
 #define BUDGET_EXPORT_RECORDS 32u
-#define BUDGET_EXPORT_BYTES (96u << 10)
+constexpr uint64_t BUDGET_EXPORT_BYTES = 96 << 10;
 
 typedef enum {
     ACCOUNT_NONE, /* The job has short slices, and may run one in each iteration. */

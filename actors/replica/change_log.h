@@ -12,8 +12,8 @@
 #include "store/record.h"
 
 #define CHANGE_LOG_ENTRIES_COUNT (1u << 18) /* They take 6 MB. */
-#define CHANGE_LOG_KEYS_BYTES (10u << 20)
-#define CHANGE_LOG_IDLE_US 60000000u
+constexpr uint64_t CHANGE_LOG_KEYS_BYTES = 10 << 20;
+constexpr uint64_t CHANGE_LOG_IDLE_US = 60'000'000;
 
 /*  A zeroed log is off. */
 typedef struct {

@@ -6,10 +6,10 @@
 
 #include "disk_space.h"
 
-#define LOOK_US 2000000u        /* between two looks at the size of the records */
-#define SLOW_SHARE 16u          /* deletes have slowed down if a look finds less than this gone */
-#define WASTE_BYTES (16u << 20) /* less is not worth a compaction ... */
-#define FULL_BYTES (1u << 20)   /* ... unless the disk is full */
+constexpr uint64_t LOOK_US = 2'000'000; /* between two looks at the size of the records */
+#define SLOW_SHARE 16u /* deletes have slowed down if a look finds less than this gone */
+constexpr uint64_t WASTE_BYTES = 16 << 20; /* less is not worth a compaction ... */
+constexpr uint64_t FULL_BYTES = 1 << 20;   /* ... unless the disk is full */
 #define STILL_CLOSED "the way back to 0.14.0 is still closed"
 
 typedef struct {

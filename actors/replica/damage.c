@@ -4,7 +4,7 @@
 #include <assert.h>
 #include <string.h>
 
-#define TELL_US 1000000u /* between two reports to gossip about one partition */
+constexpr uint64_t TELL_US = 1'000'000; /* between two reports to gossip about one partition */
 
 static bool s_told (const damaged_t *item, uint64_t now_us)
 {

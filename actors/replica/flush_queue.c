@@ -1,9 +1,9 @@
 /*  flush_queue.c - see flush_queue.h. */
 #include "flush_queue.h"
 
-#define SLOW_US 20000u /* The time of a shorter flush is mostly chance. */
-#define SMALL_BITS 3u  /* A small flush has under a fourth of the bytes, ... */
-#define SLOWER 3u      /* ... and a slow one must take so many times as long. */
+constexpr uint64_t SLOW_US = 20'000; /* The time of a shorter flush is mostly chance. */
+#define SMALL_BITS 3u                /* A small flush has under a fourth of the bytes, ... */
+#define SLOWER 3u                    /* ... and a slow one must take so many times as long. */
 
 static double s_byte_us (const flush_queue_t *self)
 {

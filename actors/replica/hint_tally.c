@@ -6,7 +6,8 @@
 
 #include "messages/memory.h"
 
-#define PAUSE_US 20000u /* between two reports, plus a microsecond for each slot that one visits */
+/* The time between two reports, plus a microsecond for each slot that one visits. */
+constexpr uint64_t PAUSE_US = 20'000;
 
 void hint_tally_clear (hint_tally_t *self)
 {

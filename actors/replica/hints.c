@@ -10,8 +10,8 @@
 #include "store/walk.h"
 
 #define WALK_RECORDS 64u /* a slice: about a millisecond where they are not in the cache */
-#define SLOT_BYTES 3u    /* of a key: the partition and the slot */
-#define ROOM_PART 8u     /* the limit counts as lifted when an eighth is free */
+constexpr uint64_t SLOT_BYTES = 3; /* of a key: the partition and the slot */
+#define ROOM_PART 8u               /* the limit counts as lifted when an eighth is free */
 
 void hints_init (hints_t *self, store_t *store, uint64_t max_bytes)
 {

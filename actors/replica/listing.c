@@ -2,7 +2,7 @@
 #include "listing.h"
 
 #define SLICE_RECORDS 128u /* take about as long as a get's round trip */
-#define PAGE_US 100000u
+constexpr uint64_t PAGE_US = 100'000;
 
 /*  Whether the slot can be listed, and is the same as in the slices before. */
 static bool s_may_list (replica_t *self, const task_t *task, scan_reply_t *reply)

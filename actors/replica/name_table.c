@@ -6,7 +6,7 @@
 
 #include "messages/memory.h"
 
-#define FILL_S (NAME_TABLE_KEEP_S / 4) /* A table takes digests for so long. */
+constexpr uint64_t FILL_S = NAME_TABLE_KEEP_S / 4; /* A table takes digests for so long. */
 #define SIZE_MIN_COUNT 256u
 #define LARGEST_PARTS_COUNT 8u /* So many tables of the largest size fill `max_bytes`. */
 

@@ -12,7 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define NAME_TABLE_KEEP_S 60u
+constexpr uint64_t NAME_TABLE_KEEP_S = 60;
 #define NAME_TABLE_PARTS_COUNT 24u
 
 /*  All bits must be random to whoever chooses the names. `spot` only chooses the entry. */

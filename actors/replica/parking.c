@@ -8,8 +8,8 @@
 #include "read_answer.h"
 
 #define BUCKETS_COUNT 1024u
-#define SWEEP_US 1000000u
-#define STOOD_STILL_US 3000000u /* between two sweeps */
+constexpr uint64_t SWEEP_US = 1'000'000;
+constexpr uint64_t STOOD_STILL_US = 3'000'000; /* between two sweeps */
 
 typedef struct parked {
     struct parked *next;

@@ -3,9 +3,9 @@
 
 #include "replica_state.h"
 
-#define FREQUENT_US 1000000u /* between two pings */
-#define WINDOW_US 2000000u   /* Older batches count half. */
-#define STALL_US 40000u      /* A shorter stall shows no queue at the disk. */
+constexpr uint64_t FREQUENT_US = 1'000'000; /* between two pings */
+constexpr uint64_t WINDOW_US = 2'000'000;   /* Older batches count half. */
+constexpr uint64_t STALL_US = 40'000;       /* A shorter stall shows no queue at the disk. */
 #define SEARCHED_COUNT 4096u /* replies at the head of a queue, where the oldest are */
 
 /*  Lowers `held` to the request of the message, if that belongs to the sender of the ping. */

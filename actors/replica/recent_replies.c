@@ -1,8 +1,8 @@
 /*  recent_replies.c - see recent_replies.h. */
 #include "recent_replies.h"
 
-#define LARGE_BYTES (1u << 20)
-#define BYTES_A_US 16u /* as fast as it is expected to travel at least: 16 MB/s */
+constexpr uint64_t LARGE_BYTES = 1 << 20;
+constexpr uint64_t BYTES_A_US = 16; /* as fast as it is expected to travel at least: 16 MB/s */
 
 const uint64_t *recent_replies_answered (const recent_replies_t *self, address_t to,
                                          const read_t *read, uint64_t now_us)

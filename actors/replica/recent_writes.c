@@ -8,7 +8,7 @@
 #include "core/memory_share.h"
 #include "replica_state.h"
 
-#define HEAD_BYTES 10u /* the actor, and the size of the name */
+constexpr uint64_t HEAD_BYTES = 10; /* the actor, and the size of the name */
 
 void recent_writes_init (recent_writes_t *self, const setup_t *setup)
 {

@@ -17,7 +17,8 @@
 #include "name_table.h"
 #include "records.h"
 
-#define RECENT_WRITES_BYTES (48u << 20) /* less in a node with little memory (memory_share.h) */
+/* A node with little memory keeps less (memory_share.h). */
+constexpr uint64_t RECENT_WRITES_BYTES = 48 << 20;
 
 typedef struct {
     name_table_t table;

@@ -14,7 +14,7 @@
 #include "store/walk.h"
 #include "actors/replica/merkle/census.h"
 
-#define LISTED_BYTES (1u << 18) /* of the states that a slice of a listing reads */
+constexpr uint64_t LISTED_BYTES = 1 << 18; /* of the states that a slice of a listing reads */
 /*  These bits are set in the date of a postponed key, and in few expiry times. If the clocks were
  *  ahead, that date is in the future. So a listing reads the state of each key with such a date. */
 #define POSTPONED_BITS 0xffu

@@ -14,8 +14,9 @@
 
 #define COPIES_MAX (LIMIT_COPIES_COUNT * 4u) /* in one answer: keys may share a hash */
 #define AHEAD_PAGES 32u                      /* that a cold request notes */
-#define SLICE_HASHES 16u   /* of a fetch, in one slice: a client's request may wait behind it */
-#define HELD_BYTES 262144u /* an answer with more is sent, and does not wait for the disk */
+#define SLICE_HASHES 16u /* of a fetch, in one slice: a client's request may wait behind it */
+/* An answer with more is sent, and does not wait for the disk. */
+constexpr uint64_t HELD_BYTES = 262'144;
 
 /*  Whether the slot's tree can be served. This node's anti-entropy may also read incoming slots and
  *  leftover partitions. */

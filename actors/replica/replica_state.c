@@ -3,7 +3,8 @@
 
 #include "messages/memory.h"
 
-#define COMPLAINT_US 10000000u /* between two log lines about the same kind of trouble */
+/* The time between two log lines about the same kind of trouble. */
+constexpr uint64_t COMPLAINT_US = 10'000'000;
 
 void replica_halt (replica_t *self)
 {

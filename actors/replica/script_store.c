@@ -5,7 +5,7 @@
 
 #include "messages/memory.h"
 
-#define WEIGHT_MIN_BYTES (LIMIT_SCRIPTS_BYTES / LIMIT_SCRIPTS_COUNT)
+constexpr uint64_t WEIGHT_MIN_BYTES = LIMIT_SCRIPTS_BYTES / LIMIT_SCRIPTS_COUNT;
 
 static size_t s_weight (bytes_t source)
 {

@@ -18,11 +18,11 @@
 #include "store/folder.h"
 
 #define FILE_MODE 0640
-#define HEAD_BYTES 12u
+constexpr uint64_t HEAD_BYTES = 12;
 #define SIZE_AT 4u
 #define CHECKSUM_AT 8u
 /* Two files, and the head of an array, are within the limit of an answer. */
-#define FILE_BYTES (LIMIT_TIMELINE_BYTES / 2 - 16)
+constexpr uint64_t FILE_BYTES = LIMIT_TIMELINE_BYTES / 2 - 16;
 
 static const char s_magic[4] = {'C', 'W', 'e', 'v'};
 

@@ -3,7 +3,7 @@
 
 #include "actors/runtime/system/host.h"
 
-#define SAMPLE_US 5000000u
+constexpr uint64_t SAMPLE_US = 5'000'000;
 #define BUSY_PERCENT 75u   /* A saturated thread still waits for locks and wake-ups. */
 #define SHARD_PERCENT 200u /* of one core */
 

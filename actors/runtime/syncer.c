@@ -18,8 +18,10 @@
 #include "actors/runtime/system/host.h"
 #include "actors/runtime/system/shard_link.h"
 
-#define CHECKPOINT_INTERVAL_US 250000u /* a fast disk takes much of the log in a second */
-#define REMEMBERED_US 60000000u        /* the longest time that the result of a backup is kept */
+/* A fast disk takes much of the log in a second. */
+constexpr uint64_t CHECKPOINT_INTERVAL_US = 250'000;
+/* The longest time that the result of a backup is kept. */
+constexpr uint64_t REMEMBERED_US = 60'000'000;
 
 /* ---- syncer ---- */
 

@@ -42,8 +42,10 @@ typedef enum {
     DISPATCH_ENDED,
 } dispatch_state_t;
 
-#define DISPATCH_LEFT_MS 100u /* A retry with less time would only turn a refusal into `unknown`. */
-#define DISPATCH_HURRIED_MS 25u /* the wait for a member, if the caller can do without it */
+/* A retry with less time would only turn a refusal into `unknown`. */
+constexpr uint64_t DISPATCH_LEFT_MS = 100;
+/* The wait for a member, if the caller can do without it. */
+constexpr uint64_t DISPATCH_HURRIED_MS = 25;
 
 /*  The request that the job sends now: an increment may fetch its ticket first. dispatch_prepare
  *  sets all members. */

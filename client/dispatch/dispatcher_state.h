@@ -21,8 +21,8 @@
 #include "try_queue.h"
 #include "window.h"
 
-#define PAUSE_MS 20u        /* after all nodes have failed; doubles until a job succeeds */
-#define CONNECT_LOOK_MS 10u /* no event tells when a link may connect again */
+constexpr uint64_t PAUSE_MS = 20; /* after all nodes have failed; doubles until a job succeeds */
+constexpr uint64_t CONNECT_LOOK_MS = 10; /* no event tells when a link may connect again */
 
 struct dispatch_group {
     dispatcher_options_t options;

@@ -4,11 +4,12 @@
 #include <sys/param.h>
 #include <xxhash.h>
 
-#define UNCHANGED_COUNT 3u /* a read may miss the newest siblings, which are on their way */
-#define PAUSE_MS 8u        /* the bound of the first pause, which is random */
+#define UNCHANGED_COUNT 3u       /* a read may miss the newest siblings, which are on their way */
+constexpr uint64_t PAUSE_MS = 8; /* the bound of the first pause, which is random */
 #define DOUBTS_COUNT 16u
 #define DOUBLINGS_COUNT 5u
-#define LEFT_MS 100u /* a try with less time would only turn the refusal into `unknown` */
+/* A try with less time would only turn the refusal into `unknown`. */
+constexpr uint64_t LEFT_MS = 100;
 
 int hot_key_pause_ms (hot_key_t *self, cw_status_t status, cw_bytes_t context)
 {
@@ -25,7 +26,7 @@ int hot_key_back_off_ms (hot_key_t *self)
 {
     uint8_t drawn[CW_PUT_ID_BYTES];
     cw_put_id (drawn);
-    unsigned pause_ms = drawn[0] % (PAUSE_MS << MIN (self->refusals, DOUBLINGS_COUNT));
+    unsigned pause_ms = drawn[0] % ((unsigned) PAUSE_MS << MIN (self->refusals, DOUBLINGS_COUNT));
     self->refusals++;
     if (clock_now_ms () + pause_ms + LEFT_MS >= self->deadline_ms)
         return -1;

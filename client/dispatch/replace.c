@@ -9,7 +9,7 @@
 
 /*  If no node has explained why a read has failed, the job needs so much time to go on. A write
  *  with less would only turn the failure into `unknown`. */
-#define GO_ON_MS 200u
+constexpr uint64_t GO_ON_MS = 200;
 
 void replace_init (replace_t *self, const cw_call_t *write, const cw_call_options_t *with)
 {

@@ -8,7 +8,8 @@
 #include "client/routing/health_check.h"
 #include "dispatcher_state.h"
 
-#define SLOW_BYTES_A_MS 50u /* No new connection cuts off an upload that is this quick. */
+/* No new connection cuts off an upload that is this quick. */
+constexpr uint64_t SLOW_BYTES_A_MS = 50;
 
 bool sender_is_given (const dispatcher_t *self, const link_t *link)
 {

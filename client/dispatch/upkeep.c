@@ -11,8 +11,8 @@
 #include "dispatcher_state.h"
 #include "messages/memory.h"
 
-#define PAUSE_MS_MAX 320u
-#define SWEEP_MS 10u /* between two walks through the jobs that wait for room */
+constexpr uint64_t PAUSE_MS_MAX = 320;
+constexpr uint64_t SWEEP_MS = 10; /* between two walks through the jobs that wait for room */
 
 /*  Returns true if the tries that wait for this link end at once. */
 static bool s_is_barred (const dispatcher_t *self, const link_t *link)

@@ -5,8 +5,9 @@
 
 #define MIN_COUNT 2.0   /* after refusals */
 #define SLOW_COUNT 16.0 /* after time-outs */
-#define QUEUE_MS 100u   /* A reply has waited if it takes this, beyond twice the quickest. */
-#define LARGE_SHARE 3u  /* of its time, which a large write may wait likewise */
+/* A reply has waited if it takes this, beyond twice the quickest. */
+constexpr uint64_t QUEUE_MS = 100;
+#define LARGE_SHARE 3u /* of its time, which a large write may wait likewise */
 
 void window_init (window_t *self, size_t max)
 {

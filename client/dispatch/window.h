@@ -15,7 +15,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define WINDOW_PLACE_BYTES 16384u
+constexpr uint64_t WINDOW_PLACE_BYTES = 16'384;
 
 typedef struct {
     double size, max;     /* in places */

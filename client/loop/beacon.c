@@ -13,7 +13,8 @@
 #include "client/clock.h"
 #include "messages/memory.h"
 
-#define LOOK_MS 10u /* The timer stands in for sockets that the kernel has refused to watch. */
+/* The timer stands in for sockets that the kernel has refused to watch. */
+constexpr uint64_t LOOK_MS = 10;
 
 struct beacon {
     int outer, flag, timer;

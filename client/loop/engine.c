@@ -10,7 +10,8 @@
 #include "client/client.h"
 #include "messages/memory.h"
 
-#define DOWNLOAD_BYTES 65536u /* A reply of which so much is missing holds up its connection. */
+/* A reply of which so much is missing holds up its connection. */
+constexpr uint64_t DOWNLOAD_BYTES = 65'536;
 #define DESTROYED "the client was destroyed before the call had ended"
 #define LATE                                                                                    \
     "the call has waited longer than the queue time-out for earlier calls on its key; nothing " \

@@ -14,8 +14,8 @@
 #include "client/member_name.h"
 #include "messages/memory.h"
 
-#define BUCKETS_COUNT 64u /* at first; a power of 2 */
-#define SWEEP_MS 10u      /* between two walks through all turns */
+#define BUCKETS_COUNT 64u         /* at first; a power of 2 */
+constexpr uint64_t SWEEP_MS = 10; /* between two walks through all turns */
 #define SILENCES_COUNT 2u /* After so many calls in a row without an answer, a key is stalled. */
 
 typedef struct key_order_turn call_turn_t;
@@ -67,7 +67,7 @@ struct key_order_turn {
 
 /*  Lines and most turns fit a block of this size. Many are freed at once, more than malloc
  *  caches. */
-#define BLOCK_BYTES MAX (sizeof (line_t), sizeof (call_turn_t) + 2 * sizeof (claim_t))
+constexpr uint64_t BLOCK_BYTES = MAX (sizeof (line_t), sizeof (call_turn_t) + 2 * sizeof (claim_t));
 
 static void *s_allocate (key_order_t *self, size_t bytes)
 {

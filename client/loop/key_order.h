@@ -18,7 +18,7 @@
 #include "loop.h"
 
 /*  A blocking set waits for a like one so long at most, and for such a share of its time-out. */
-#define KEY_ORDER_PATIENCE_MS 50u
+constexpr uint64_t KEY_ORDER_PATIENCE_MS = 50;
 #define KEY_ORDER_PATIENCE_SHARE 8u
 #define KEY_ORDER_SPARES_COUNT 256u /* freed blocks that are kept for further calls */
 

@@ -24,9 +24,11 @@
 #include "engine.h"
 #include "messages/memory.h"
 
-#define DEAF_MS 10u  /* the longest wait of a driver that has got no bell */
-#define GATHER_MS 1u /* the longest time that a task waits for those of waking callers */
-#define SENTENCES_BYTES (1u << 16) /* that wait for one thread's log; further ones are dropped */
+constexpr uint64_t DEAF_MS = 10; /* the longest wait of a driver that has got no bell */
+/* The longest time that a task waits for those of waking callers. */
+constexpr uint64_t GATHER_MS = 1;
+/* The bytes that wait for one thread's log; further sentences are dropped. */
+constexpr uint64_t SENTENCES_BYTES = 1 << 16;
 
 struct loop {
     _Atomic pid_t process; /* whose threads and descriptors these are */

@@ -10,7 +10,7 @@
 
 #include "messages/bytes.h"
 
-#define REPLY_SIZES_LARGE_BYTES 4096u
+constexpr uint64_t REPLY_SIZES_LARGE_BYTES = 4096;
 #define REPLY_SIZES_COUNT 16384u
 
 /*  Zeroed: empty. */

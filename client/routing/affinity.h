@@ -13,7 +13,8 @@
 
 #include "messages/limits.h"
 
-#define AFFINITY_WAIT_MS 30000u    /* for a silent given address, which may have the own cluster */
+/* The wait for a silent given address, which may have the own cluster. */
+constexpr uint64_t AFFINITY_WAIT_MS = 30'000;
 #define AFFINITY_AVOIDED_COUNT 16u /* Beyond that, the oldest is forgotten. */
 
 typedef struct {

@@ -14,11 +14,11 @@
 #include "routing_table.h"
 
 /*  The waits for further answers begin with the first one, so they suit slow links too. */
-#define SILENT_MS 2000u /* if the client may have to leave its cluster */
-#define BRIEF_MS 400u   /* otherwise */
-#define EMPTY_MS 10000u /* the wait for the first answer */
-#define STEP_MS 100u    /* A longer pause between two steps counts as this time. */
-#define AGAIN_MS 100u   /* before a node that has refused `status` is asked again */
+constexpr uint64_t SILENT_MS = 2'000; /* if the client may have to leave its cluster */
+constexpr uint64_t BRIEF_MS = 400;    /* otherwise */
+constexpr uint64_t EMPTY_MS = 10'000; /* the wait for the first answer */
+constexpr uint64_t STEP_MS = 100;     /* A longer pause between two steps counts as this time. */
+constexpr uint64_t AGAIN_MS = 100;    /* before a node that has refused `status` is asked again */
 
 /*  Returns the digest of the cluster that the link must name, or 0 if there is none yet. */
 static uint64_t s_own (const cw_client_t *client, const link_t *link)

@@ -11,24 +11,24 @@
 #include "node_order.h"
 
 /*  Dynamo's clients ask a random node every 10 s. */
-#define HOMES_AGE_MS 10000u
+constexpr uint64_t HOMES_AGE_MS = 10'000;
 /*  Delay of the first refresh after a failure. */
-#define HOMES_EARLY_REFRESH_MS 1000u
+constexpr uint64_t HOMES_EARLY_REFRESH_MS = 1'000;
 /*  After this time without a reply, another node is asked for the ring. */
-#define HOMES_TIMEOUT_MS 2000u
+constexpr uint64_t HOMES_TIMEOUT_MS = 2'000;
 /*  A ring of a lower version or of another cluster is ignored, unless no node has confirmed ours
  *  for this long. A cluster that was founded anew starts at a low version. */
-#define HOMES_TRUST_MS 30000u
+constexpr uint64_t HOMES_TRUST_MS = 30'000;
 #define HOMES_CONNECTIONS_COUNT 128u
 /*  At the limit, a connection that was unused for this long is closed to make room. */
-#define HOMES_IDLE_MS 30000u
+constexpr uint64_t HOMES_IDLE_MS = 30'000;
 /*  A home is skipped while its latency exceeds twice the next home's plus this margin. Equally fast
  *  nodes thus keep their keys, which keeps caches warm and one coordinator for each key. */
-#define HOMES_SLOWER_US 2000u
+constexpr uint64_t HOMES_SLOWER_US = 2'000;
 /*  Half-life of a home's measured latency, so that a slow home is tried again. */
-#define HOMES_HALF_LIFE_MS 1000u
+constexpr uint64_t HOMES_HALF_LIFE_MS = 1'000;
 /*  Time in which a live node accepts a connection. */
-#define HOMES_CONNECT_MS 100u
+constexpr uint64_t HOMES_CONNECT_MS = 100;
 
 void direct_routing_destroy (direct_routing_t **self_p)
 {

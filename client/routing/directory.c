@@ -17,11 +17,11 @@
 #define RANKS_COUNT 4u
 #define LIST_CHARS 500u /* of the addresses in a warning */
 /*  The pauses between two cluster checks: */
-#define WATCH_MS 5000u /* while the own cluster serves */
-#define DOUBT_MS 1000u /* while only strangers answer */
-#define FIRST_MS 100u  /* before a stranger is known */
+constexpr uint64_t WATCH_MS = 5'000; /* while the own cluster serves */
+constexpr uint64_t DOUBT_MS = 1'000; /* while only strangers answer */
+constexpr uint64_t FIRST_MS = 100;   /* before a stranger is known */
 /*  While only the operator can end a refusal, later lines of the log must not hide its warning. */
-#define REPEAT_MS 30000u
+constexpr uint64_t REPEAT_MS = 30'000;
 
 struct directory {
     directory_t *shared; /* itself, or the one that has the members and their lock */

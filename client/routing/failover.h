@@ -12,7 +12,7 @@
 
 struct link;
 
-#define FAILOVER_CONNECT_MS 250u /* Then the search goes on to further members. */
+constexpr uint64_t FAILOVER_CONNECT_MS = 250; /* Then the search goes on to further members. */
 
 /*  Returns false if the request is about the node that gets it. */
 bool failover_is_for_any_member (const request_t *request);

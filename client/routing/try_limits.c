@@ -3,11 +3,11 @@
 
 #include <sys/param.h>
 
-#define SILENT_MAX_MS 1000u
-#define UPLOAD_BYTES_A_MS 1000u
+constexpr uint64_t SILENT_MAX_MS = 1'000;
+constexpr uint64_t UPLOAD_BYTES_A_MS = 1'000;
 #define COPIES_COUNT 4u   /* of a large value, behind which a probe may wait on the node's link */
 #define FIRST_PACE 10000u /* 0.8 Mbit/s */
-#define PACE_BYTES 1000000u
+constexpr uint64_t PACE_BYTES = 1'000'000;
 #define PACE_FACTOR 3u /* An upload may take so many times as long as the last one. */
 
 uint32_t try_limits_silent_ms (uint32_t timeout_ms)

@@ -14,8 +14,8 @@
 
 #include <stdint.h>
 
-#define TRY_SILENT_MS 500u /* covers a lost packet on a link between regions */
-#define TRY_LARGE_BYTES 32768u
+constexpr uint64_t TRY_SILENT_MS = 500; /* covers a lost packet on a link between regions */
+constexpr uint64_t TRY_LARGE_BYTES = 32'768;
 
 typedef enum {
     TRY_READ,  /* It changes nothing, so two nodes may work on it at once. */

@@ -21,22 +21,22 @@
 #include "messages/resolver.h"
 
 /*  Pause between two attempts to connect; it doubles. */
-#define PAUSE_MS 10u
-#define PAUSE_MS_MAX 160u
+constexpr uint64_t PAUSE_MS = 10;
+constexpr uint64_t PAUSE_MS_MAX = 160;
 /*  Time-out of one attempt to connect; it doubles with each pass over the addresses. The
  *  kernel's own retries are seconds apart. */
-#define TRY_MS 250u
-#define TRY_MS_MAX 4000u
+constexpr uint64_t TRY_MS = 250;
+constexpr uint64_t TRY_MS_MAX = 4'000;
 /*  Detection of a vanished machine: DEAD_MS with unacknowledged data, TCP keepalive without. */
-#define DEAD_MS 5000u
-#define IDLE_S 10
-#define PROBE_S 2
+constexpr uint64_t DEAD_MS = 5'000;
+constexpr uint64_t IDLE_S = 10;
+constexpr uint64_t PROBE_S = 2;
 #define PROBES 3
 /*  The time-out of a blocking recv. The kernel may round it up, so shorter waits use poll. */
-#define RECEIVE_MS 50u
+constexpr uint64_t RECEIVE_MS = 50;
 /*  Minimum size of the receive buffer. */
-#define ROOM_BYTES 16384u
-#define CORKED_BYTES 65536u
+constexpr uint64_t ROOM_BYTES = 16'384;
+constexpr uint64_t CORKED_BYTES = 65'536;
 #define SEND_FLAGS (MSG_NOSIGNAL | MSG_DONTWAIT)
 
 static const char s_unresolved[] =

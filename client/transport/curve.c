@@ -4,12 +4,12 @@
 #include <sodium.h>
 #include <string.h>
 
-#define NONCE_BYTES crypto_box_NONCEBYTES
-#define MAC_BYTES crypto_box_MACBYTES
-#define NUMBER_BYTES 8u
-#define LONG_NONCE_BYTES 16u
-#define WELCOME_BYTES 168u
-#define HEAD_BYTES 8u /* of a MESSAGE: its name, with its length */
+constexpr uint64_t NONCE_BYTES = crypto_box_NONCEBYTES;
+constexpr uint64_t MAC_BYTES = crypto_box_MACBYTES;
+constexpr uint64_t NUMBER_BYTES = 8;
+constexpr uint64_t LONG_NONCE_BYTES = 16;
+constexpr uint64_t WELCOME_BYTES = 168;
+constexpr uint64_t HEAD_BYTES = 8; /* of a MESSAGE: its name, with its length */
 
 enum { MORE = 1, COMMAND = 4, BOXED_COMMAND = 2 };
 

@@ -12,10 +12,10 @@
 #include "client/cartwheel.h"
 #include "messages/bytes.h"
 
-#define CURVE_COOKIE_BYTES 96u
-#define CURVE_HELLO_BYTES 200u
-#define CURVE_INITIATE_BYTES 512u /* at most */
-#define CURVE_BOX_BYTES 33u       /* what a box adds to a frame */
+constexpr uint64_t CURVE_COOKIE_BYTES = 96;
+constexpr uint64_t CURVE_HELLO_BYTES = 200;
+constexpr uint64_t CURVE_INITIATE_BYTES = 512; /* at most */
+constexpr uint64_t CURVE_BOX_BYTES = 33;       /* what a box adds to a frame */
 
 typedef struct {
     uint8_t public_key[CW_KEY_BYTES]; /* transient: for this connection only */

@@ -9,10 +9,10 @@
 #include "messages/memory.h"
 
 /*  While a node is short of memory, it pauses messages of over 8 KiB. A bundle stays below that. */
-#define BUNDLE_BYTES 8000u
+constexpr uint64_t BUNDLE_BYTES = 8'000;
 /*  So soon after a reply, the link does not check whether the node has closed the connection. The
  *  news of a close takes about as long to arrive. */
-#define FRESH_US 50u
+constexpr uint64_t FRESH_US = 50;
 
 uint64_t link_digest (const char *endpoint)
 {

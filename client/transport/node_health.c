@@ -1,7 +1,7 @@
 /*  node_health.c - see node_health.h. */
 #include "node_health.h"
 
-#define BACKOFF_MS 500u
+constexpr uint64_t BACKOFF_MS = 500;
 #define DOUBLINGS_COUNT 5u /* 16 s */
 
 void node_health_share (node_health_t *self, health_table_t *table, uint64_t digest)

@@ -3,10 +3,10 @@
 
 #include <sys/param.h>
 
-#define FACTOR 3u      /* A late reply takes so many times the quickest other node's mean, ... */
-#define MARGIN_MS 100u /* ... and this time more. */
+#define FACTOR 3u /* A late reply takes so many times the quickest other node's mean, ... */
+constexpr uint64_t MARGIN_MS = 100; /* ... and this time more. */
 #define STRIKES_COUNT 4u
-#define FORGIVE_MS 5000u /* So long a time without a late reply clears the strikes. */
+constexpr uint64_t FORGIVE_MS = 5'000; /* So long a time without a late reply clears the strikes. */
 
 bool outlier_is_slow (const outlier_t *self, uint64_t now_ms)
 {

@@ -11,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define OUTLIER_SLOW_MS 20000u
+constexpr uint64_t OUTLIER_SLOW_MS = 20'000;
 
 /*  A request's class is a set of these. OUTLIER_WIDE: it is decided, or waits for each region. */
 enum { OUTLIER_WRITE = 1, OUTLIER_WIDE = 2, OUTLIER_CLASSES = 4 };

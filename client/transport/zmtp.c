@@ -16,13 +16,15 @@
 #include "messages/limits.h"
 #include "messages/memory.h"
 
-#define GREETING_BYTES 64u
-#define VERSION_BYTES 11u /* After so much of a greeting, the peer sends all of its own. */
-#define MECHANISM_BYTES 20u
-#define HEAD_BYTES_MAX 9u
-#define ROUTING_ID_BYTES 17u
-#define PING_CONTEXT_BYTES 16u
-#define STALLED_MS 1000u /* A handshake of this age says more than an earlier failure. */
+constexpr uint64_t GREETING_BYTES = 64;
+/* After so much of a greeting, the peer sends all of its own. */
+constexpr uint64_t VERSION_BYTES = 11;
+constexpr uint64_t MECHANISM_BYTES = 20;
+constexpr uint64_t HEAD_BYTES_MAX = 9;
+constexpr uint64_t ROUTING_ID_BYTES = 17;
+constexpr uint64_t PING_CONTEXT_BYTES = 16;
+/* A handshake of this age says more than an earlier failure. */
+constexpr uint64_t STALLED_MS = 1'000;
 #define NO_NODE                                                                                   \
     "it accepts the connection, but is not a Cartwheel node; check that this is a listen/client " \
     "endpoint, and not a gateway's"

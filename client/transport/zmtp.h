@@ -18,7 +18,7 @@
 #include "client/cartwheel.h"
 
 /*  The longest topic of a message that a SUB takes. */
-#define ZMTP_TOPIC_BYTES 32u
+constexpr uint64_t ZMTP_TOPIC_BYTES = 32;
 
 typedef struct zmtp zmtp_t;
 

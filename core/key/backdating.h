@@ -16,7 +16,7 @@
 
 #include "object.h"
 
-#define BACKDATING_MS 1000u
+constexpr uint64_t BACKDATING_MS = 1'000;
 
 typedef struct {
     const context_t *context; /* the versions that the write has read */

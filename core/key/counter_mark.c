@@ -7,7 +7,7 @@
 #include "counter_fold.h"
 #include "field_index.h"
 
-#define READ_SHARE_BYTES 32u /* at most, of an encoded one without its field */
+constexpr uint64_t READ_SHARE_BYTES = 32; /* at most, of an encoded one without its field */
 
 /*  A share or a mark of the object, or one that the client has read. */
 typedef struct {

@@ -3,7 +3,7 @@
 
 #include "core/hash.h"
 
-#define CHECKSUM_BYTES 8
+constexpr uint64_t CHECKSUM_BYTES = 8;
 
 bytes_t counter_ticket_seal (const ticket_t *self)
 {

@@ -7,7 +7,7 @@
 #include "core/hash.h"
 #include "key_expiry.h"
 
-#define SHORT_PREFIX_BYTES 4u
+constexpr uint64_t SHORT_PREFIX_BYTES = 4;
 
 static size_t s_table_count (const object_t *object)
 {

@@ -7,10 +7,10 @@
 #include "object_codec.h"
 #include "messages/memory.h"
 
-#define HASHED_MIN_BYTES 64u /* A shorter value is not worth its item in an outline. */
+constexpr uint64_t HASHED_MIN_BYTES = 64; /* A shorter value is not worth its item in an outline. */
 #define EXPIRY_PART 1u
-#define HASH_BYTES 8u
-#define NUMBER_BYTES 4u
+constexpr uint64_t HASH_BYTES = 8;
+constexpr uint64_t NUMBER_BYTES = 4;
 
 typedef struct key_outline_item item_t;
 

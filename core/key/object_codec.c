@@ -31,11 +31,11 @@ enum { MEMBERS_PLAIN = 5, MEMBERS_ENDS, MEMBERS_FIELD, MEMBERS_NOTE };
 enum { MEMBERS_DATA = 2, MEMBERS_REVISIONS = 7, MEMBERS_PROPOSAL };
 
 #define FIXARRAY_MAX 15u
-#define MAX_DOT_BYTES 19u
-#define MIN_ITEM_BYTES 3u     /* of a dot; scopes and siblings have more */
-#define MAX_NUMBERS_BYTES 64u /* of a sibling without the contents of its runs */
-#define MIN_SIBLING_BYTES 10u
-#define USUAL_MAX_BYTES (MAX_NUMBERS_BYTES + LIMIT_PUT_ID_BYTES + 2 * UINT8_MAX)
+constexpr uint64_t MAX_DOT_BYTES = 19;
+constexpr uint64_t MIN_ITEM_BYTES = 3;     /* of a dot; scopes and siblings have more */
+constexpr uint64_t MAX_NUMBERS_BYTES = 64; /* of a sibling without the contents of its runs */
+constexpr uint64_t MIN_SIBLING_BYTES = 10;
+constexpr uint64_t USUAL_MAX_BYTES = MAX_NUMBERS_BYTES + LIMIT_PUT_ID_BYTES + 2 * UINT8_MAX;
 static_assert (LIMIT_FIELD_BYTES >= UINT8_MAX, "a usual sibling is within the limits");
 
 /*  With these hints, a usual sibling is read almost without a jump. */

@@ -53,8 +53,8 @@ void object_data_release (object_t *object)
 }
 
 /*  Upper bounds for the encoding of a sibling without its value, and of a dot. */
-#define SIBLING_BYTES 80u
-#define DOT_BYTES 20u
+constexpr uint64_t SIBLING_BYTES = 80;
+constexpr uint64_t DOT_BYTES = 20;
 
 bool object_data_fits (const object_t *object, bytes_t data)
 {

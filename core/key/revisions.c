@@ -5,8 +5,8 @@
 
 #include "messages/limits.h"
 
-#define PAIR_BYTES 16u
-#define KEPT_US 600000000u
+constexpr uint64_t PAIR_BYTES = 16;
+constexpr uint64_t KEPT_US = 600'000'000;
 static_assert (KEPT_US > 10 * LIMIT_TIMEOUT_MS * 1000, "far longer than a client resends a write");
 
 size_t revisions_count (bytes_t list)

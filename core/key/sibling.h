@@ -90,10 +90,10 @@ typedef enum {
 #define SIBLING_SPARES UINT64_MAX
 
 /*  The sizes of sibling_t.value. All numbers are big-endian. */
-#define SHARE_BYTES 8u  /* a signed sum */
-#define MARK_BYTES 24u  /* the share's sum, actor and counter */
-#define EXPIRY_BYTES 8u /* ms since 1970, or UINT64_MAX for never */
-#define FOLD_BYTES 16u  /* of the sum and time, and of each dot after them */
+constexpr uint64_t SHARE_BYTES = 8;  /* a signed sum */
+constexpr uint64_t MARK_BYTES = 24;  /* the share's sum, actor and counter */
+constexpr uint64_t EXPIRY_BYTES = 8; /* ms since 1970, or UINT64_MAX for never */
+constexpr uint64_t FOLD_BYTES = 16;  /* of the sum and time, and of each dot after them */
 
 #define WITNESS_COUNTER_BITS 62u /* This bit is set only in the counter of a witness's dot. */
 

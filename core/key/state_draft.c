@@ -11,9 +11,9 @@
 
 /* A node takes requests of 1 MiB more than limits/value (protocol.md, Transport). These say
  * how much of that a state may use, and how much its siblings; the rest is for the context. */
-#define STATE_SPARE_BYTES (1024u * 1024 - 4096)
-#define SIBLINGS_SPARE_BYTES (512u * 1024)
-#define SIBLING_BYTES 80u /* at most, beside its value and its field */
+constexpr uint64_t STATE_SPARE_BYTES = 1024 * 1024 - 4096;
+constexpr uint64_t SIBLINGS_SPARE_BYTES = 512 * 1024;
+constexpr uint64_t SIBLING_BYTES = 80; /* at most, beside its value and its field */
 
 state_draft_limits_t state_draft_limits (const ping_reply_t *pong)
 {

@@ -3,7 +3,7 @@
 
 #include "actors/replica/replica_state.h"
 
-#define EVERY_US 1000000u
+constexpr uint64_t EVERY_US = 1'000'000;
 
 typedef struct {
     sim_t *sim;

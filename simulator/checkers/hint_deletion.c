@@ -11,7 +11,8 @@
 #include "slot_table.h"
 #include "inventory.h"
 
-#define LOST_US 10000000u /* longer than an acknowledgement from a lost disk can be in flight */
+/* This is longer than an acknowledgement from a lost disk can be in flight. */
+constexpr uint64_t LOST_US = 10'000'000;
 
 /*  A copy of the state that a node has as a hint; empty when it has none. */
 static bytes_t s_hint (const sim_t *sim, const node_t *node, const hint_id_t *id)

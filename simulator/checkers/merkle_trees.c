@@ -11,7 +11,7 @@
 #include "store/record.h"
 #include "slot_table.h"
 
-#define ANSWER_US 1000000u /* longer than a replica takes to read its mail */
+constexpr uint64_t ANSWER_US = 1'000'000; /* longer than a replica takes to read its mail */
 #define DISPUTES_MAX 3u
 
 /*  Counts the node's slots, in a fixed order. Fills `ids`, unless it is NULL. */

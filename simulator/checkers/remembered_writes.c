@@ -7,7 +7,7 @@
 #include "simulator/clocks.h"
 
 #define WRITES_COUNT 128u
-#define YOUNG_US 50000000u /* An owner's minute also covers the write's way to it. */
+constexpr uint64_t YOUNG_US = 50'000'000; /* An owner's minute also covers the write's way to it. */
 
 typedef struct {
     uint64_t key_hash;

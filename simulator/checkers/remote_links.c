@@ -5,8 +5,9 @@
 #include "membership.h"
 #include "simulator/names.h"
 
-#define CLEARED_US 100000000u   /* from CLEAR to REMOVE, with repeats and a paused thread */
-#define LOCAL_FLOOR_US 1000000u /* beside a round trip */
+/* The time from CLEAR to REMOVE, with repeats and a paused thread. */
+constexpr uint64_t CLEARED_US = 100'000'000;
+constexpr uint64_t LOCAL_FLOOR_US = 1'000'000; /* beside a round trip */
 
 static void s_check_purge (sim_t *sim, const node_t *self, const node_t *to, const purge_t *purge)
 {

@@ -20,8 +20,9 @@
 #include "simulator/workload.h"
 
 /*  A key can need three passes of 45 s, if its context shrinks and a neighbour goes before it. */
-#define PURGED_US 240000000u
-#define EXCHANGE_US 60000000u /* to repair all differences that one comparison finds */
+constexpr uint64_t PURGED_US = 240'000'000;
+/* The time to repair all differences that one comparison finds. */
+constexpr uint64_t EXCHANGE_US = 60'000'000;
 
 /*  One node's copy of one key. */
 typedef struct {

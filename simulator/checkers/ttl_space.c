@@ -7,7 +7,8 @@
 #include "store/record.h"
 
 #define PERIODS 3u
-#define SOON_MS 1000000u /* later expiries, of a long ttl or a fast clock, are not awaited */
+/* Later expiries, of a long ttl or a fast clock, are not awaited. */
+constexpr uint64_t SOON_MS = 1'000'000;
 
 typedef struct {
     uint64_t until_ms; /* values that expired by then must be gone */

@@ -7,9 +7,9 @@
 #include "exemptions.h"
 #include "simulator/clocks.h"
 
-#define UNTIMED_MS 5000
-#define PROMISED_MS 50 /* beside a round trip */
-#define ROUNDING_MS 4
+constexpr int64_t UNTIMED_MS = 5'000;
+constexpr int64_t PROMISED_MS = 50; /* beside a round trip */
+constexpr int64_t ROUNDING_MS = 4;
 
 static int64_t s_error_ms (const sim_t *sim, const coordinator_t *coordinator)
 {

@@ -13,23 +13,23 @@
 #include "store/host_limits.h"
 #include "messages/memory.h"
 
-#define MB (UINT64_C (1) << 20)
+constexpr uint64_t MB = 1 << 20;
 
 #define BYTES_MIN MB
 #define LIMIT_SHARE 4u    /* of the limit: the size, and the memory that growth leaves available */
 #define RECOVERY_SHARE 2u /* a recovery leaves more, for what the node allocates next */
 #define RESUME_SHARE 8u   /* of the limit: with so much more available, the ballast is dropped */
 #define FLOOR_SHARE 64u   /* of the limit: the cache may reach this however little is available */
-#define FLOOR_BYTES_MIN (4 * MB)
-#define FLOOR_BYTES_MAX (64 * MB)
-#define PADDED_BYTES (500 * MB) /* Berkeley DB adds a quarter to a smaller size */
+constexpr uint64_t FLOOR_BYTES_MIN = 4 * MB;
+constexpr uint64_t FLOOR_BYTES_MAX = 64 * MB;
+constexpr uint64_t PADDED_BYTES = 500 * MB; /* Berkeley DB adds a quarter to a smaller size */
 
 #define INDEX_SHARE 32u /* of the size, for the table of leaf_index.h */
-#define INDEX_BYTES_MAX (32 * MB)
+constexpr uint64_t INDEX_BYTES_MAX = 32 * MB;
 
-#define PAGE_BYTES 4096u
-#define HEADER_BYTES 128u /* of a cached page, at most */
-#define BUCKET_BYTES 72u  /* at most, with the rounding of their number */
+constexpr uint64_t PAGE_BYTES = 4096;
+constexpr uint64_t HEADER_BYTES = 128; /* of a cached page, at most */
+constexpr uint64_t BUCKET_BYTES = 72;  /* at most, with the rounding of their number */
 #define BUCKETS_MIN 32768u
 #define BUCKETS_MAX (1u << 30)
 #define CHAIN_PAGES 4u      /* in a bucket, if the present data is cached */
@@ -39,13 +39,13 @@
 #define SPARE_MUTEXES 1024u /* beside those for the pages of the present data */
 #define FAST_PAGES 1024u    /* a cache that has gained so many since a look grows fast */
 
-#define BALLAST_BYTES_MIN (256u << 10) /* more than any page of a database */
-#define BALLAST_BYTES_MAX (1u << 30)
+constexpr uint64_t BALLAST_BYTES_MIN = 256 << 10; /* more than any page of a database */
+constexpr uint64_t BALLAST_BYTES_MAX = 1 << 30;
 #define BALLAST_COUNT 256u
 
-#define PAUSE_US_MIN 50000u
-#define PAUSE_US_MAX 1000000u
-#define GROWTH_BYTES_PER_US 1000u /* of all nodes together */
+constexpr uint64_t PAUSE_US_MIN = 50'000;
+constexpr uint64_t PAUSE_US_MAX = 1'000'000;
+constexpr uint64_t GROWTH_BYTES_PER_US = 1'000; /* of all nodes together */
 
 struct cache {
     DB_ENV *env;

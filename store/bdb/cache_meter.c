@@ -3,7 +3,8 @@
 
 #include <stdlib.h>
 
-#define PAGE_BYTES_MAX 65536u /* of a database; other files only hold room in the cache */
+/* The largest page of a database; other files only hold room in the cache. */
+constexpr uint64_t PAGE_BYTES_MAX = 65'536;
 
 /*  A compaction replaces a file, and its counts with it. A counter must not fall. */
 static uint64_t s_rise (uint64_t *last, uint64_t now)

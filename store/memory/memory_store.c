@@ -20,7 +20,7 @@
 #include "messages/memory.h"
 
 /* The log between two checkpoints, as in bdb.c. Here it bounds the undo log. */
-#define CHECKPOINT_BYTES (48u * 1024 * 1024)
+constexpr uint64_t CHECKPOINT_BYTES = 48 * 1024 * 1024;
 
 /*  An entry of the undo log. */
 typedef struct {

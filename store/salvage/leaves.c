@@ -13,7 +13,8 @@
 #include "store/record.h"
 #include "store/bdb/trees/slabs.h"
 
-#define PREFIX_BYTES 12u /* of a first key: its hash or its cell's address is within them */
+/* The bytes of a first key: its hash or its cell's address is within them. */
+constexpr uint64_t PREFIX_BYTES = 12;
 
 typedef struct {
     uint8_t prefix[PREFIX_BYTES];

@@ -24,10 +24,10 @@
 #include "store/bdb/log/watermark.h"
 
 #define FILE_MODE 0600
-#define PAGE_BYTES_USUAL 4096u
-#define CACHE_BYTES_MIN (4u << 20)
-#define CACHE_BYTES_AUTO (64u << 20)
-#define CACHE_BYTES_MAX (256u << 20)
+constexpr uint64_t PAGE_BYTES_USUAL = 4096;
+constexpr uint64_t CACHE_BYTES_MIN = 4 << 20;
+constexpr uint64_t CACHE_BYTES_AUTO = 64 << 20;
+constexpr uint64_t CACHE_BYTES_MAX = 256 << 20;
 
 #define FIRST_RECORD 28u /* behind the record that begins each file */
 

@@ -13,7 +13,7 @@
 #include "store/record.h"
 #include "store/store.h"
 
-#define CACHE_BYTES (16u << 20)
+constexpr uint64_t CACHE_BYTES = 16 << 20;
 
 typedef struct {
     store_database_t database;

@@ -9,8 +9,8 @@
 #include "messages/limits.h"
 #include "messages/memory.h"
 
-#define CACHE_BYTES (64u * 1024 * 1024) /* holds all keys of a load */
-#define PAGE_BYTES 4096u
+constexpr uint64_t CACHE_BYTES = 64 * 1024 * 1024; /* holds all keys of a load */
+constexpr uint64_t PAGE_BYTES = 4096;
 
 static void s_check (const store_t *store, int rc)
 {

@@ -16,7 +16,7 @@
 #include "simulator/sim_node.h"
 #include "simulator/trial.h"
 
-#define SECOND_US 1000000ull
+constexpr uint64_t SECOND_US = 1'000'000;
 #define KEYS 1000u
 #define ZONES 5u
 

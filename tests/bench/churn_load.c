@@ -19,13 +19,13 @@
 #include "stream.h"
 
 #define CLIENTS_COUNT 128u
-#define STEPS_COUNT 3u   /* commands for one key */
-#define LIVES_COUNT 10u  /* keys of a load, before it repeats */
-#define TRIES_COUNT 10u  /* of a command */
-#define LATE_US 1000000u /* Keys that are later than this are left out. */
-#define NAP_US 200u      /* Keys that are due more often begin in groups. */
-#define VALUE_BYTES 65536u
-#define WORDS_BYTES 256u /* of a command without its value */
+#define STEPS_COUNT 3u                  /* commands for one key */
+#define LIVES_COUNT 10u                 /* keys of a load, before it repeats */
+#define TRIES_COUNT 10u                 /* of a command */
+constexpr uint64_t LATE_US = 1'000'000; /* Keys that are later than this are left out. */
+constexpr uint64_t NAP_US = 200;        /* Keys that are due more often begin in groups. */
+constexpr uint64_t VALUE_BYTES = 65'536;
+constexpr uint64_t WORDS_BYTES = 256; /* of a command without its value */
 
 /*  In a command, K stands for the key, V for the value, and S and M for the lifetime in s and ms. */
 #define SESSION {"SET K V EX S", "EXPIRE K S"}

@@ -6,13 +6,14 @@
  */
 #include <dlfcn.h>
 #include <pthread.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#define COPY_BYTES 32768u
+constexpr uint64_t COPY_BYTES = 32'768;
 #define KINDS_MAX 256
 
 typedef void *(copy_fn) (void *to, const void *from, size_t size);

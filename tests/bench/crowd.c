@@ -13,15 +13,15 @@
 #include "messages/memory.h"
 
 #define N 3u
-#define SECOND_US 1000000ull
+constexpr uint64_t SECOND_US = 1'000'000;
 #define CLUSTER 0xc0ffee
-#define LINK_US 1000u  /* a frame takes so long, or up to twice that */
-#define LOCAL_US 100u  /* from role to role */
-#define FLUSH_US 2000u /* to the disk */
+constexpr uint64_t LINK_US = 1'000;  /* a frame takes so long, or up to twice that */
+constexpr uint64_t LOCAL_US = 100;   /* from role to role */
+constexpr uint64_t FLUSH_US = 2'000; /* to the disk */
 #define ID_SHIFT 48 /* the id of a first node is its number + 1, shifted: it is found by its id */
 #define TIMED 31u   /* of so many steps one is timed */
-#define START_US \
-    1000000u /* the first nodes start within that time, so that they do not beat as one */
+/* The first nodes start within that time, so that they do not beat as one. */
+constexpr uint64_t START_US = 1'000'000;
 
 static void s_die (const char *what)
 {

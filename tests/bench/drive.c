@@ -17,7 +17,7 @@
 #define FILL_CLIENTS 2u
 #define FILL_TRIES 5u
 #define FILL_DEPTH 32u
-#define FILL_BYTES (1024u * 1024) /* under way at a time */
+constexpr uint64_t FILL_BYTES = 1024 * 1024; /* under way at a time */
 
 typedef struct {
     bool put;

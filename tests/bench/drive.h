@@ -8,7 +8,7 @@
 #include "servers.h"
 #include "usage.h"
 
-#define STOCK_KEY_BYTES 24
+constexpr uint64_t STOCK_KEY_BYTES = 24;
 
 typedef enum {
     ASK_GET,

@@ -6,6 +6,7 @@
  *  node joins and gets its slots, and one restarts with a new row. Then the structures of one node
  *  are measured alone.
  */
+#include <inttypes.h>
 #include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,10 +19,10 @@
 #include "crowd.h"
 #include "messages/memory.h"
 
-#define SECOND 1000000u
-#define MS 1000u
-#define REST_S 3u       /* that are measured */
-#define PATIENCE_S 120u /* a change must be everywhere by then */
+constexpr uint64_t SECOND = 1'000'000;
+constexpr uint64_t MS = 1'000;
+constexpr uint64_t REST_S = 3;       /* that are measured */
+constexpr uint64_t PATIENCE_S = 120; /* a change must be everywhere by then */
 #define N 3u
 #define REPEAT 16u /* short things are done so often */
 
@@ -94,7 +95,7 @@ static void s_wait (crowd_t *crowd, bool (*done) (const crowd_t *self), const ch
     uint64_t until_us = crowd->now_us + PATIENCE_S * (uint64_t) SECOND;
     while (!done (crowd)) {
         if (crowd->now_us >= until_us) {
-            fprintf (stderr, "bench-gossip: %s after %u s\n", what, PATIENCE_S);
+            fprintf (stderr, "bench-gossip: %s after %" PRIu64 " s\n", what, PATIENCE_S);
             exit (1);
         }
         crowd_pass (crowd, MS);

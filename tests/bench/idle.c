@@ -13,7 +13,7 @@
 
 #include "census.h"
 
-#define SHORT_S 20u
+constexpr uint64_t SHORT_S = 20;
 
 static census_t s_print_row (uint32_t nodes, uint32_t repair_s)
 {

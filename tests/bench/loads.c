@@ -1,7 +1,7 @@
 /*  loads.c - see loads.h. Each row is one load; places.c defines their targets. */
 #include "loads.h"
 
-#define KIB 1024u
+constexpr uint64_t KIB = 1024;
 
 /* clang-format off */
 /*  Place, operation, connections, requests in flight on each, bytes of a value. */

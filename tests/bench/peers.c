@@ -13,7 +13,7 @@
 
 #define MEMBERS 3
 #define READY_TRIES 600u
-#define READY_PAUSE_NS 50000000
+constexpr uint64_t READY_PAUSE_NS = 50'000'000;
 
 /*  An endpoint in the ways that programs want it. */
 typedef struct {

@@ -11,11 +11,11 @@
 #include "messages/memory.h"
 
 /*  Large values have fewer keys, so that the cache holds all. */
-#define STOCK_BYTES (32u * 1024 * 1024)
+constexpr uint64_t STOCK_BYTES = 32 * 1024 * 1024;
 #define CACHE_MB_MANY 4096u /* holds ten million keys with values of 100 bytes */
 
 #define SETTLE_TRIES 300u
-#define SETTLED_NS 20000000u /* of CPU time in a second */
+constexpr uint64_t SETTLED_NS = 20'000'000; /* of CPU time in a second */
 
 #define NODES(count, n, how, ...) \
     .kind = PLACE_NODES, .shape = {.nodes = count, .replicas = n, .durability = how, __VA_ARGS__}

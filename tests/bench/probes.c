@@ -10,11 +10,11 @@
 
 #include "messages/memory.h"
 
-#define MB (1024.0 * 1024)
-#define IDLE_SETTLE_S 3 /* after the start */
-#define IDLE_S 3        /* of each round */
-#define LOG_STEP 2000u  /* puts between two looks */
-#define COPIES_BYTES 65536u
+constexpr double MB = 1024.0 * 1024;
+constexpr uint64_t IDLE_SETTLE_S = 3; /* after the start */
+constexpr uint64_t IDLE_S = 3;        /* of each round */
+#define LOG_STEP 2000u                /* puts between two looks */
+constexpr uint64_t COPIES_BYTES = 65'536;
 #define COPIES_PUTS 300u
 #define TAKES_MAX 5 /* rounds of a probe that takes seconds */
 

@@ -4,7 +4,7 @@
 
 #include "run.h"
 
-#define PROBE_NOTE_BYTES 200
+constexpr uint64_t PROBE_NOTE_BYTES = 200;
 
 /*  Returns the figure, or NAN if it cannot be measured here. `note` gets the amount of work
  *  done. */

@@ -6,8 +6,8 @@
 
 #include "messages/bytes.h"
 
-#define PROTOCOL_WHY_BYTES 128
-#define PROTOCOL_SILENCE_MS 10000 /* after this time, no reply is expected */
+constexpr uint64_t PROTOCOL_WHY_BYTES = 128;
+constexpr int PROTOCOL_SILENCE_MS = 10'000; /* after this time, no reply is expected */
 
 typedef struct {
     bool put;

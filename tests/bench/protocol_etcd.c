@@ -15,11 +15,12 @@
 #include "stream.h"
 
 #define PREFACE "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
-#define VALUE_BYTES_MAX 16384u /* a frame's, without settings */
-#define FLIGHTS_MAX 64u        /* of a connection, a power of two */
+constexpr uint64_t VALUE_BYTES_MAX = 16'384; /* a frame's, without settings */
+#define FLIGHTS_MAX 64u                      /* of a connection, a power of two */
 #define INDEXED_MAX 8u
-#define FRAME_HEAD_BYTES 9u
-#define WINDOW_BYTES 0x3fffffffu /* bytes that the server may send before a window update */
+constexpr uint64_t FRAME_HEAD_BYTES = 9;
+/* Bytes that the server may send before a window update. */
+constexpr uint64_t WINDOW_BYTES = 0x3fffffff;
 
 enum { DATA = 0, HEADERS = 1, RESET = 3, SETTINGS = 4, PING = 6, GOAWAY = 7, WINDOW_UPDATE = 8 };
 enum { ACK = 1, END_STREAM = 1, END_HEADERS = 4 };

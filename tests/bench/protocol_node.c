@@ -8,7 +8,7 @@
 #include "messages/memory.h"
 #include "protocol.h"
 
-#define REQUEST_BYTES (4u * 1024 * 1024)
+constexpr uint64_t REQUEST_BYTES = 4 * 1024 * 1024;
 
 typedef struct {
     void *socket;

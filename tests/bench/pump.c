@@ -26,16 +26,16 @@
 #include "messages/codec.h"
 #include "messages/memory.h"
 
-#define WINDOW 512u        /* puts under way */
-#define READS_WINDOW 256u  /* reads in flight without a rate: too few to be refused */
-#define FLIGHTS_MAX 65536u /* reads in flight; any further read counts as failed */
-#define NAP_US 200u        /* requests that are due more often are sent in groups */
+#define WINDOW 512u              /* puts under way */
+#define READS_WINDOW 256u        /* reads in flight without a rate: too few to be refused */
+#define FLIGHTS_MAX 65536u       /* reads in flight; any further read counts as failed */
+constexpr uint64_t NAP_US = 200; /* requests that are due more often are sent in groups */
 #define PUTS_EVERY 10u
 #define PUTS_FIRST ((uint64_t) 1 << 39) /* beyond all other keys */
 #define FAILED ((uint64_t) 1 << 63)
 #define SHED ((uint64_t) 1 << 62)
-#define SILENCE_US 20000000u
-#define PATIENCE_MS 5000u
+constexpr uint64_t SILENCE_US = 20'000'000;
+constexpr uint64_t PATIENCE_MS = 5'000;
 
 typedef struct {
     uint64_t due_us;

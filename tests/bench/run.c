@@ -8,8 +8,8 @@
 
 #include "messages/memory.h"
 
-#define WARM_SECONDS 0.2
-#define PAGE_BYTES 4096
+constexpr double WARM_SECONDS = 0.2;
+constexpr uint64_t PAGE_BYTES = 4096;
 
 void run_name (const load_t *load, char name[RUN_NAME_BYTES])
 {

@@ -12,7 +12,7 @@
 #include "medians.h"
 #include "places.h"
 
-#define RUN_NAME_BYTES 80
+constexpr uint64_t RUN_NAME_BYTES = 80;
 
 /*  The description of a load. */
 typedef struct {

@@ -23,8 +23,8 @@
 
 #define WORDS_MAX 32
 #define READY_TRIES 12000u
-#define READY_PAUSE_NS 5000000
-#define READY_REPLY_MS 1000
+constexpr uint64_t READY_PAUSE_NS = 5'000'000;
+constexpr uint64_t READY_REPLY_MS = 1'000;
 
 typedef struct {
     endpoint_text_t client;

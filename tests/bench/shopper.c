@@ -6,7 +6,7 @@
 
 #define STEPS_COUNT 10u
 #define WORDS_COUNT 6u
-#define WORD_BYTES 160u
+constexpr uint64_t WORD_BYTES = 160;
 
 #define LIMITER                                                                               \
     "local n = redis.call('INCR', KEYS[1]) if n == 1 then redis.call('EXPIRE', KEYS[1], %u) " \

@@ -14,7 +14,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#define SLEEP_NS 1000000
+constexpr int64_t SLEEP_NS = 1'000'000;
 
 typedef int (get_fn) (DBC *, DBT *, DBT *, u_int32_t);
 typedef int (cursor_fn) (DB *, DB_TXN *, DBC **, u_int32_t);

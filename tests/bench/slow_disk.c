@@ -26,13 +26,13 @@
 #include <time.h>
 #include <unistd.h>
 
-#define TRANSFER_BYTES (1u << 20) /* of one request */
-#define WAITING_COUNT 4096u       /* far more than the queue of a loop device holds */
-#define CACHED_COUNT 65536u       /* writes; a full cache is emptied */
-#define BYTE_NS 2u
-#define SECOND_NS 1000000000u
-#define QUOTA_BYTES (256u << 10) /* A larger request counts as several. */
-#define QUOTA_SAVED_NS SECOND_NS /* Unused quota is saved for so long. */
+constexpr uint64_t TRANSFER_BYTES = 1 << 20; /* of one request */
+#define WAITING_COUNT 4096u                  /* far more than the queue of a loop device holds */
+#define CACHED_COUNT 65536u                  /* writes; a full cache is emptied */
+constexpr uint64_t BYTE_NS = 2;
+constexpr uint64_t SECOND_NS = 1'000'000'000;
+constexpr uint64_t QUOTA_BYTES = 256 << 10;    /* A larger request counts as several. */
+constexpr uint64_t QUOTA_SAVED_NS = SECOND_NS; /* Unused quota is saved for so long. */
 
 typedef struct {
     uint64_t due_ns;

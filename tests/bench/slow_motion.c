@@ -26,8 +26,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#define SECOND_NS INT64_C (1000000000)
-#define GRAIN_NS 1000000 /* of CPU time between two sleeps; each leaves the caches cold */
+constexpr int64_t SECOND_NS = 1'000'000'000;
+/* The CPU time between two sleeps; each leaves the caches cold. */
+constexpr int64_t GRAIN_NS = 1'000'000;
 #define CLOCKS_COUNT 16
 #define SYSCALL_WORDS 6
 

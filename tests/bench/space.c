@@ -20,9 +20,10 @@
 #include "store/record.h"
 #include "store/store.h"
 
-#define AROUND_BYTES (RECORD_HEADER_BYTES + 59) /* header, context, dot, put_id and clock */
+/* Header, context, dot, put_id and clock. */
+constexpr uint64_t AROUND_BYTES = RECORD_HEADER_BYTES + 59;
 #define BATCH_PUTS 8
-#define NOISE_BYTES 65536u
+constexpr uint64_t NOISE_BYTES = 65'536;
 #define MIB_MAX 65536u
 
 typedef enum { INSERT, UPDATE, GET, PHASES } phase_t;

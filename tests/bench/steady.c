@@ -11,9 +11,9 @@
 #include "shopper.h"
 #include "stream.h"
 
-#define STEADY_ROUNDS 3u   /* Purges come in bursts, so the steady state is a sum of so many. */
-#define STEADY_SHARE 0.95  /* of the new keys: at least so many go in those rounds */
-#define LIFETIME_MIN_S 10u /* A key must outlast its commands. */
+#define STEADY_ROUNDS 3u  /* Purges come in bursts, so the steady state is a sum of so many. */
+#define STEADY_SHARE 0.95 /* of the new keys: at least so many go in those rounds */
+constexpr uint64_t LIFETIME_MIN_S = 10; /* A key must outlast its commands. */
 
 /*  The sums of one round, or of several. */
 typedef struct {

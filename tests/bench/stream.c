@@ -13,7 +13,7 @@
 
 #include "messages/memory.h"
 
-#define STREAM_BYTES 65536u
+constexpr uint64_t STREAM_BYTES = 65'536;
 
 static void s_fail (const char *doing)
 {

@@ -27,9 +27,9 @@
 
 #define CLIENTS_COUNT 256u /* connections, each with at most one request */
 #define FILLERS_COUNT 64u  /* of them, for `fill` */
-#define VALUE_BYTES 8192u
-#define NOISE_BYTES (1u << 20) /* A value is a random part of so many random bytes. */
-#define SILENCE_US (PROTOCOL_SILENCE_MS * UINT64_C (1000))
+constexpr uint64_t VALUE_BYTES = 8192;
+constexpr uint64_t NOISE_BYTES = 1 << 20; /* A value is a random part of so many random bytes. */
+constexpr uint64_t SILENCE_US = PROTOCOL_SILENCE_MS * UINT64_C (1'000);
 #define FIRST_ENDPOINT 8 /* among the arguments */
 
 typedef enum { LOAD_FILL, LOAD_SESSIONS, LOAD_NEW, LOADS_COUNT } load_t;

@@ -14,7 +14,7 @@
 #include "ycsb_store.h"
 
 #define LINES_MAX 64u /* as many as protocol_etcd has in flight */
-#define POLL_MS 100
+constexpr int POLL_MS = 100;
 
 typedef struct {
     sem_t answered;

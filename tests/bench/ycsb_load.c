@@ -25,9 +25,9 @@
 #include "ycsb_store.h"
 
 #define CLIENTS_COUNT 64u
-#define RECORD_BYTES 1000u /* by default */
-#define RECORD_BYTES_MAX 65536u
-#define POOL_BYTES (16u << 20) /* far more than any block that a store compresses */
+constexpr uint64_t RECORD_BYTES = 1'000; /* by default */
+constexpr uint64_t RECORD_BYTES_MAX = 65'536;
+constexpr uint64_t POOL_BYTES = 16 << 20; /* far more than any block that a store compresses */
 #define WRITES_COUNT (1u << 26)
 #define BUCKETS_COUNT 2000u /* Bucket i has the latencies around 1.01^i microseconds. */
 #define REPORTS_COUNT 3u    /* of each kind of fault */
@@ -287,7 +287,7 @@ int main (int argc, char **argv)
     turn.record_bytes = bytes && *bytes ? strtoul (bytes, NULL, 10) : RECORD_BYTES;
     turn.is_uniform = uniform && strcmp (uniform, "1") == 0;
     if (turn.record_bytes < turn.fields * sizeof (head_t) || turn.record_bytes > RECORD_BYTES_MAX) {
-        fprintf (stderr, "ycsb_load: RECORD_BYTES must be from %zu to %u\n",
+        fprintf (stderr, "ycsb_load: RECORD_BYTES must be from %zu to %" PRIu64 "\n",
                  turn.fields * sizeof (head_t), RECORD_BYTES_MAX);
         return 2;
     }

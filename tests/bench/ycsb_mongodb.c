@@ -11,7 +11,7 @@
 #include "ycsb_store.h"
 
 #define OP_MSG 2013u
-#define HEAD_BYTES 21u /* of a message, up to its document */
+constexpr uint64_t HEAD_BYTES = 21; /* of a message, up to its document */
 
 enum { TEXT = 2, DOCUMENT, ARRAY, BINARY, OBJECT_ID = 7, FLAG, NOTHING = 10, INT32 = 16 };
 

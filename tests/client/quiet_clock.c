@@ -13,10 +13,10 @@
 #include <time.h>
 #include <unistd.h>
 
-#define START_US 3600000000u /* The client takes a time of 0 for long ago. */
-#define TICK_US 5000u
-#define TICK_MAX_US 20000u /* A tick that comes later counts only so much. */
-#define LISTING_BYTES 4096u
+constexpr uint64_t START_US = 3'600'000'000; /* The client takes a time of 0 for long ago. */
+constexpr uint64_t TICK_US = 5'000;
+constexpr uint64_t TICK_MAX_US = 20'000; /* A tick that comes later counts only so much. */
+constexpr uint64_t LISTING_BYTES = 4096;
 
 static _Atomic uint64_t s_asleep_us;
 

@@ -7,7 +7,7 @@
 #include "stage.h"
 
 #define THREADS_COUNT 16u
-#define LARGE_BYTES 900000u
+constexpr uint64_t LARGE_BYTES = 900'000;
 
 static size_t s_count_files (const char *path)
 {

@@ -16,14 +16,14 @@
 
 #include "client/cartwheel.h"
 
-#define TIMEOUT_MS 4000
+constexpr uint64_t TIMEOUT_MS = 4'000;
 #define WORKERS 4
 #define BATCH 50
-#define PAUSE_MS 50 /* between two calls of one worker, on average */
-#define CART 10     /* items that one worker puts into a cart before it takes the next one */
-#define TRIES 3     /* of a put whose outcome is not known */
-#define RARE 0.001  /* share of the large values */
-#define LARGE_BYTES 1000000
+constexpr uint64_t PAUSE_MS = 50; /* between two calls of one worker, on average */
+#define CART 10    /* items that one worker puts into a cart before it takes the next one */
+#define TRIES 3    /* of a put whose outcome is not known */
+#define RARE 0.001 /* share of the large values */
+constexpr int LARGE_BYTES = 1'000'000;
 #define WORD_CHARS 64
 #define ENDPOINTS_CHARS 1024
 

@@ -18,8 +18,8 @@
 
 #include "client/cartwheel.h"
 
-#define STAGE_TIMEOUT_MS 60000
-#define STAGE_HANG_S 120u
+constexpr uint64_t STAGE_TIMEOUT_MS = 60'000;
+constexpr uint64_t STAGE_HANG_S = 120;
 
 #define EXPECT(condition, ...)                                           \
     do {                                                                 \

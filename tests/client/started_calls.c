@@ -4,7 +4,7 @@
 #include "stage.h"
 #include "tests/fake_names.h"
 
-#define SHORT_MS 100
+constexpr uint64_t SHORT_MS = 100;
 #define IDLE_WAKES_COUNT 50u
 
 typedef struct job {

@@ -6,9 +6,9 @@
 #include "stage.h"
 
 #define THREADS_COUNT 12u
-#define LARGE_BYTES 300000u /* of each fourth thread's values */
+constexpr uint64_t LARGE_BYTES = 300'000; /* of each fourth thread's values */
 #define BATCH_COUNT 5u
-#define ADD_MS 1000
+constexpr uint64_t ADD_MS = 1'000;
 #define ROUNDS_COUNT 3u /* that each thread makes between two faults, at least */
 
 typedef struct {

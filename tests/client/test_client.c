@@ -11,11 +11,11 @@
 #include "server.h"
 #include "tests/loopback.h"
 
-#define TIMEOUT_MS 400
+constexpr uint64_t TIMEOUT_MS = 400;
 /*  For calls that are expected to be answered: long, so that a slow machine does not fail them. */
-#define PATIENCE_MS 20000
+constexpr uint64_t PATIENCE_MS = 20'000;
 /*  Half of the time of a call whose first try gets no answer, and whose second one does. */
-#define ANSWER_MS 1500
+constexpr uint64_t ANSWER_MS = 1'500;
 
 static const uint8_t s_put_id[CW_PUT_ID_BYTES] = "0123456789abcde";
 

@@ -10,7 +10,7 @@
 #include "client/loop/loop.h"
 #include "server.h"
 
-#define PATIENCE_MS 20000
+constexpr uint64_t PATIENCE_MS = 20'000;
 
 static const char s_large[100000];
 

@@ -12,8 +12,8 @@
 #include "quiet_clock.h"
 #include "server.h"
 
-#define TIMEOUT_MS 6000
-#define PATIENCE_MS 20000
+constexpr uint64_t TIMEOUT_MS = 6'000;
+constexpr uint64_t PATIENCE_MS = 20'000;
 #define HOMES 2
 
 /*  A node that holds nothing, and two that are the homes of each key. */

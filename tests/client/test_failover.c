@@ -11,9 +11,9 @@
 #include "server.h"
 #include "tests/loopback.h"
 
-#define TIMEOUT_MS 6000
+constexpr uint64_t TIMEOUT_MS = 6'000;
 /*  A call takes less than this, unless one of its tries times out. */
-#define PROMPT_MS 1000
+constexpr uint64_t PROMPT_MS = 1'000;
 
 static cw_status_t s_put (cw_client_t *client)
 {

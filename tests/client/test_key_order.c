@@ -6,7 +6,7 @@
 #include "client/call_job.h"
 #include "client/loop/key_order.h"
 
-#define TIMEOUT_MS 1000u
+constexpr uint64_t TIMEOUT_MS = 1'000;
 #define CALLS_COUNT 16u
 #define NAMES_COUNT 4u
 

@@ -10,7 +10,7 @@
 #include "server.h"
 #include "tests/loopback.h"
 
-#define PATIENCE_MS 20000
+constexpr uint64_t PATIENCE_MS = 20'000;
 
 static cw_call_t s_get (const char *key)
 {

@@ -7,7 +7,7 @@
 #include "client/routing/node_order.h"
 
 #define NODES 4
-#define NOW_MS 1000000u
+constexpr uint64_t NOW_MS = 1'000'000;
 
 typedef struct {
     cw_client_t client;

@@ -12,7 +12,7 @@
 #include "messages/limits.h"
 #include "server.h"
 
-#define PATIENCE_MS 20000
+constexpr uint64_t PATIENCE_MS = 20'000;
 
 Test (process, after_a_fork_both_go_on)
 {

@@ -3,7 +3,7 @@
 #include "client/loop/reply_sizes.h"
 
 #define ID(key) reply_sizes_id (0, bytes_text (key))
-#define PAGE_BYTES 100000u
+constexpr uint64_t PAGE_BYTES = 100'000;
 
 Test (reply_sizes, an_unknown_key_is_as_large_as_its_family)
 {

@@ -6,7 +6,7 @@
 #include "client/cartwheel.h"
 #include "server.h"
 
-#define PATIENCE_MS 20000
+constexpr uint64_t PATIENCE_MS = 20'000;
 
 static bool s_is (const server_t *server, size_t at, const char *op)
 {

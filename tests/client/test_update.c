@@ -8,8 +8,8 @@
 #include "messages/memory.h"
 #include "server.h"
 
-#define PATIENCE_MS 20000
-#define TIMEOUT_MS 300
+constexpr uint64_t PATIENCE_MS = 20'000;
+constexpr uint64_t TIMEOUT_MS = 300;
 #define CALLS 8
 
 typedef struct {

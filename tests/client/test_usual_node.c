@@ -19,9 +19,9 @@
 #include "server.h"
 
 #define NODES 4u
-#define PATIENCE_MS 60000u
+constexpr uint64_t PATIENCE_MS = 60'000;
 #define CHOICES_COUNT 400u /* Chance leaves out one of four nodes in fewer than 1 of 10^49 runs. */
-#define NOW_MS 1u          /* The clock stands, so the client waits for each node. */
+constexpr uint64_t NOW_MS = 1;    /* The clock stands, so the client waits for each node. */
 #define OTHER_MACHINE 0xc0000201u /* 192.0.2.1; nothing is sent there */
 
 /*  Each is a set of nodes, with a bit for each. */

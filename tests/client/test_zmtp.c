@@ -11,7 +11,7 @@
 #include "messages/limits.h"
 #include "tests/fake_names.h"
 
-#define PATIENCE_MS 20000u
+constexpr uint64_t PATIENCE_MS = 20'000;
 
 static const char s_greeting[64] = {(char) 0xff, 0,    0, 0, 0,   0,   0,   0,
                                     1,           0x7f, 3, 1, 'N', 'U', 'L', 'L'};

@@ -16,8 +16,8 @@
 #include "messages/memory.h"
 #include "messages/request.h"
 
-#define MS 1000u             /* in microseconds */
-#define DRIVE_NONCE 0x5eed0u /* of the process that the role is in */
+constexpr uint64_t MS = 1'000; /* in microseconds */
+#define DRIVE_NONCE 0x5eed0u   /* of the process that the role is in */
 
 typedef struct {
     const role_t *role;

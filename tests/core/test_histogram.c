@@ -6,7 +6,7 @@
 #include "core/rng.h"
 #include "messages/memory.h"
 
-#define MAX_US (((uint64_t) 1 << 37) - 1) /* the upper bound of the last bucket */
+constexpr uint64_t MAX_US = ((uint64_t) 1 << 37) - 1; /* the upper bound of the last bucket */
 
 static int s_compare (const void *a, const void *b)
 {

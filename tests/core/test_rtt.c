@@ -3,8 +3,8 @@
 
 #include "core/rtt.h"
 
-#define MIN_US 20000u
-#define MAX_US 2000000u
+constexpr uint64_t MIN_US = 20'000;
+constexpr uint64_t MAX_US = 2'000'000;
 
 Test (rtt, without_an_answer_it_waits_longest)
 {

@@ -16,6 +16,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <poll.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -23,8 +24,8 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-#define ORDER_BYTES 256
-#define LOOK_MS 20
+constexpr uint64_t ORDER_BYTES = 256;
+constexpr uint64_t LOOK_MS = 20;
 
 static void *s_real (const char *name)
 {

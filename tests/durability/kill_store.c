@@ -26,7 +26,7 @@
 #include "tests/store/session.h"
 #include "tests/store/visit.h"
 
-#define VALUE_BYTES_MAX 40000u
+constexpr uint64_t VALUE_BYTES_MAX = 40'000;
 
 typedef struct {
     store_t *store;
@@ -42,7 +42,7 @@ typedef struct {
 #define SLIDING_WORDS 1500u
 #define SESSION_KEY "packed"
 #define DOCUMENT_KEY "a compressed base"
-#define DOCUMENT_BYTES 20000u
+constexpr uint64_t DOCUMENT_BYTES = 20'000;
 #define BALLAST_COUNT 8u
 #define CHURNED_COUNT 50u /* the newest records stay */
 

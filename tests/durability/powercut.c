@@ -25,7 +25,7 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-#define BLOCK_BYTES 4096
+constexpr int64_t BLOCK_BYTES = 4096;
 #define DESCRIPTORS 65536
 #define FILES_MAX 65536
 

@@ -12,7 +12,7 @@
 #include "messages/memory.h"
 #include "messages/message.h"
 
-#define LINE_BYTES (1u << 20)
+constexpr uint64_t LINE_BYTES = 1 << 20;
 
 static void s_fill (const schema_t *schema, void *item, uint64_t *count);
 

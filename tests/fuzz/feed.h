@@ -12,8 +12,8 @@
 
 #define FEED_NUMBERS 32u
 #define FEED_RUNS 16u
-#define FEED_RUN_BYTES 4096u /* of a run in the pool at most */
-#define FEED_NONCE 0x5eed0u  /* of the process that the role is in */
+constexpr uint64_t FEED_RUN_BYTES = 4096; /* of a run in the pool at most */
+#define FEED_NONCE 0x5eed0u               /* of the process that the role is in */
 
 typedef struct {
     const uint8_t *data;

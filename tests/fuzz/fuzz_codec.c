@@ -13,7 +13,7 @@
 #include "messages/request.h"
 #include "messages/skim.h"
 
-#define ENCODED_BYTES (LIMIT_PEER_FRAME_BYTES * 2)
+constexpr uint64_t ENCODED_BYTES = LIMIT_PEER_FRAME_BYTES * 2;
 
 #define SCHEMA(record, shape) &record##_schema,
 static const schema_t *const s_schemas[] = {RECORDS (SCHEMA)};

@@ -15,7 +15,7 @@
 #include "messages/memory.h"
 
 #define SETS_MAX 4u
-#define MISTAKES_BYTES (1u << 20)
+constexpr uint64_t MISTAKES_BYTES = 1 << 20;
 
 int LLVMFuzzerTestOneInput (const uint8_t *data, size_t size);
 

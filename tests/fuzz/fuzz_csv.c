@@ -10,8 +10,8 @@
 #include "messages/utf8.h"
 #include "tools/backup/text/csv_reader.h"
 
-#define SHORT_BYTES 300u   /* a limit of a row that some rows exceed */
-#define LONG_BYTES 100000u /* one that none does */
+constexpr uint64_t SHORT_BYTES = 300;    /* a limit of a row that some rows exceed */
+constexpr uint64_t LONG_BYTES = 100'000; /* one that none does */
 
 int LLVMFuzzerTestOneInput (const uint8_t *data, size_t size);
 

@@ -11,7 +11,7 @@
 #include "tools/backup/text/entry.h"
 #include "tools/backup/text/json_reader.h"
 
-#define RECORD_BYTES 500u /* so that some records are too long */
+constexpr uint64_t RECORD_BYTES = 500; /* so that some records are too long */
 
 int LLVMFuzzerTestOneInput (const uint8_t *data, size_t size);
 

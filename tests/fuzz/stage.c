@@ -21,7 +21,8 @@
 #define RUN_STEPS 24u
 #define CLIENTS_MAX EVENTS_MAX
 #define REPLICAS 3u
-#define PATIENCE_US 26000000u /* the time for a stopped node to send all pending replies */
+/* The time for a stopped node to send all pending replies. */
+constexpr uint64_t PATIENCE_US = 26'000'000;
 #define TICKS_MAX 20000u
 
 /*  A message on its way: to the role under test, or to a replica. */

@@ -12,7 +12,7 @@
 #include "messages/codec.h"
 #include "messages/memory.h"
 
-#define ITEMS_BUFFER_BYTES (64u * 1024 * 1024)
+constexpr uint64_t ITEMS_BUFFER_BYTES = 64 * 1024 * 1024;
 
 #define ITEMS_SCHEMA(record, shape) &record##_schema,
 static const schema_t *const items_schemas[] = {RECORDS (ITEMS_SCHEMA)};

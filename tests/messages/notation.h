@@ -14,7 +14,7 @@
 
 #include "messages/bytes.h"
 
-#define NOTATION_BYTES (64u * 1024 * 1024)
+constexpr uint64_t NOTATION_BYTES = 64 * 1024 * 1024;
 
 static inline int notation_write (void *buffer, const char *data, size_t size)
 {

@@ -325,7 +325,8 @@ Test (catalogue, no_memory_for_what_the_bytes_cannot_hold)
     }
 }
 
-#define LEAK_BYTES (64u * 1024) /* far less than one list for each refusal would come to */
+/* This is far less than one list for each refusal would come to. */
+constexpr uint64_t LEAK_BYTES = 64 * 1024;
 
 /*  A failed decode frees its partial result. malloc retains some memory, but that must not grow. */
 Test (catalogue, refusals_leave_no_memory_behind)

@@ -5,7 +5,7 @@
 #include "messages/codec.h"
 #include "messages/memory.h"
 
-#define BUFFER_BYTES (1u << 20)
+constexpr uint64_t BUFFER_BYTES = 1 << 20;
 
 /*  Returns the error of codec_decode for a text, or NULL. Only for numbers and lists: byte strings
  *  would be views into freed memory. */

@@ -16,7 +16,7 @@
 #include "messages/message.h"
 #include "store/record.h"
 
-#define LINE_BYTES (1u << 20)
+constexpr uint64_t LINE_BYTES = 1 << 20;
 #define MIN_LINES 5
 #define MIN_STATES 20
 

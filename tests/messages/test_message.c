@@ -4,7 +4,7 @@
 
 #include "messages/message.h"
 
-#define FRAME_BYTES (1u << 20)
+constexpr uint64_t FRAME_BYTES = 1 << 20;
 #define MUTATIONS 20000u
 
 static message_t *s_random (uint64_t *seed, message_type_t type)

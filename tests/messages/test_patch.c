@@ -5,7 +5,7 @@
 #include "messages/patch.h"
 
 #define ITEMS_COUNT ((size_t) 500)
-#define ITEM_BYTES ((size_t) 120)
+constexpr uint64_t ITEM_BYTES = 120;
 
 static uint8_t s_base[ITEMS_COUNT * ITEM_BYTES];
 

@@ -4,7 +4,7 @@
 
 #include "messages/request.h"
 
-#define WHY_BYTES 400u
+constexpr uint64_t WHY_BYTES = 400;
 
 typedef struct {
     const char *text; /* as notation.h reads it */

@@ -16,7 +16,7 @@
 #define JOBS_MAX_COUNT 256
 #define OVERLOAD_EVERY 50u
 #define OVERLOAD_OFFSET 500000000u /* Those seeds lie so far behind the others. */
-#define RUN_MAX_CPU_S 1800u
+constexpr uint64_t RUN_MAX_CPU_S = 1'800;
 
 typedef struct {
     pid_t pid; /* 0: the job is idle */

@@ -11,7 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#define FOLDER_PATH_BYTES 512
+constexpr uint64_t FOLDER_PATH_BYTES = 512;
 
 static inline void folder_make (char *path)
 {

@@ -14,8 +14,8 @@
 #include "core/rng.h"
 
 #define THREADS_MAX 128u
-#define PAUSE_US_MAX 2000u
-#define GAP_US_MAX 500u
+constexpr uint64_t PAUSE_US_MAX = 2'000;
+constexpr uint64_t GAP_US_MAX = 500;
 
 static pthread_t s_pauser;
 static rng_t s_rng;

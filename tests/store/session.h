@@ -7,7 +7,7 @@
 #include "messages/pack.h"
 #include "store/record.h"
 
-#define SESSION_MS UINT64_C (1800000000000)
+constexpr uint64_t SESSION_MS = 1'800'000'000'000;
 
 static inline void session_dot (buffer_t *object, uint64_t actor, uint64_t counter)
 {

@@ -6,11 +6,11 @@
 #include "store/bdb/cache.h"
 #include "store/steady_clock.h"
 
-#define MB (UINT64_C (1) << 20)
-#define PAGE_BYTES 4096u
+constexpr uint64_t MB = 1 << 20;
+constexpr uint64_t PAGE_BYTES = 4096;
 #define MB_PAGES 256u
-#define PATIENCE_US 60000000u
-#define POLL_US 5000u
+constexpr uint64_t PATIENCE_US = 60'000'000;
+constexpr uint64_t POLL_US = 5'000;
 
 static char s_root[FOLDER_PATH_BYTES];
 static store_options_t s_options;

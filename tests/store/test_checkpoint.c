@@ -16,8 +16,8 @@
 
 #define RECORDS 1200
 
-#define PATIENCE_US 3000000u /* for a replica that waits for nobody */
-#define POLL_US 1000u        /* between two looks at what another thread does */
+constexpr uint64_t PATIENCE_US = 3'000'000; /* for a replica that waits for nobody */
+constexpr uint64_t POLL_US = 1'000;         /* between two looks at what another thread does */
 
 static atomic_int s_checkpointer;         /* the kernel's id of the thread */
 static atomic_size_t s_wanted, s_written; /* rounds in which the replica changes each page */

@@ -5,7 +5,7 @@
 
 #include "store/bdb/pages/checksum.h"
 
-#define PAGE_BYTES_MAX 65536u
+constexpr uint64_t PAGE_BYTES_MAX = 65'536;
 
 typedef typeof (checksum_bytes) checksum_fn;
 

@@ -7,7 +7,7 @@
 #include "store/identity_row.h"
 
 #define KEYS 2600u /* enough for a dictionary */
-#define NO_ROOM_BYTES (UINT64_C (1) << 62)
+constexpr uint64_t NO_ROOM_BYTES = UINT64_C (1) << 62;
 #define FRAME_MAGIC "\x28\xb5\x2f\xfd"
 #define OLD_WORD "aubergine"
 #define NEW_WORD "blueberry"

@@ -10,7 +10,7 @@
 
 #include "store/bdb/bdb.h"
 
-#define VALUE_BYTES_MAX (3u << 20)
+constexpr uint64_t VALUE_BYTES_MAX = 3 << 20;
 
 static char s_folder[FOLDER_PATH_BYTES];
 static _Atomic size_t s_direct_writes;

@@ -2,7 +2,7 @@
 #include "bdb_rig.h"
 
 #define KEYS 4000u
-#define KEY_BYTES 24u
+constexpr uint64_t KEY_BYTES = 24;
 #define HOT_KEYS 20u
 
 static char s_folder[FOLDER_PATH_BYTES];

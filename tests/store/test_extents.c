@@ -9,7 +9,7 @@
 #include "store/salvage/verify.h"
 
 #define KEYS 12u
-#define OBJECT_MAX_BYTES 200000u
+constexpr uint64_t OBJECT_MAX_BYTES = 200'000;
 
 static char s_folder[FOLDER_PATH_BYTES];
 static store_t *s_store;

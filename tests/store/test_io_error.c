@@ -12,7 +12,7 @@
 
 #include "store/bdb/log/control_file.h"
 
-#define LARGE_BYTES (1u << 20)
+constexpr uint64_t LARGE_BYTES = 1 << 20;
 #define LARGE_VALUES 40 /* more than a file of the log holds */
 
 static const char *_Atomic s_order; /* the call that fails next, once; NULL: none */

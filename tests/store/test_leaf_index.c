@@ -8,7 +8,7 @@
 #include "store/bdb/trees/leaf_index.h"
 
 #define KEYS_COUNT 3000
-#define VALUE_BYTES_MAX 2000 /* The longer half overflows. */
+constexpr uint64_t VALUE_BYTES_MAX = 2'000; /* The longer half overflows. */
 
 static DB *s_db;
 static DBC *s_cursor;

@@ -9,7 +9,7 @@
 #include "store/bdb/log/log_ahead.h"
 #include "store/bdb/log/log_files.h"
 
-#define BLOCK_BYTES 4096
+constexpr int64_t BLOCK_BYTES = 4096;
 #define FILES 3
 
 static char s_folder[FOLDER_PATH_BYTES];
@@ -73,7 +73,8 @@ static ssize_t s_pwrite (int file, const void *data, size_t size, off_t offset)
 static int s_truncate (const char *path, off_t size)
 {
     unsigned long log = strtoul (strrchr (path, '.') + 1, NULL, 10);
-    for (off_t i = (size + BLOCK_BYTES - 1) / BLOCK_BYTES; i < LOG_FILES_BYTES / BLOCK_BYTES; i++)
+    for (off_t i = (size + BLOCK_BYTES - 1) / BLOCK_BYTES;
+         i < (off_t) LOG_FILES_BYTES / BLOCK_BYTES; i++)
         s_blocks[log][i] = HOLE;
     return (int) syscall (SYS_truncate, path, size);
 }

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 /* Fits into a leaf. Freeing an overflow page at the end of the file would flush the log. */
-#define VALUE_BYTES 900
+constexpr uint64_t VALUE_BYTES = 900;
 #define VALUES 100 /* of a commit, so that a file takes some hundred of them */
 #define COMMITS 700
 

@@ -13,7 +13,7 @@
 #include "store/salvage/verify.h"
 
 #define KEYS 200u
-#define VALUE_MAX_BYTES 3000u
+constexpr uint64_t VALUE_MAX_BYTES = 3'000;
 
 static char s_folder[FOLDER_PATH_BYTES];
 static store_t *s_store;

@@ -10,8 +10,8 @@
 #include "store/bdb/upkeep/repack.h"
 
 #define KEYS 3000u
-#define VALUE_BYTES_MAX 20000u
-#define NO_ROOM_BYTES (UINT64_C (1) << 62) /* of records: no disk has room for a copy */
+constexpr uint64_t VALUE_BYTES_MAX = 20'000;
+constexpr uint64_t NO_ROOM_BYTES = UINT64_C (1) << 62; /* of records: no disk has room for a copy */
 #define SEEDS 4u
 #define SHOWN_KEYS 5u /* of the wrong ones */
 

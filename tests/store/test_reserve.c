@@ -12,9 +12,9 @@
 
 #include "store/bdb/upkeep/reserve.h"
 
-#define MB ((uint64_t) 1 << 20)
-#define CHECKPOINT_BYTES (4 * MB)
-#define VALUE_BYTES (MB / 4)
+constexpr uint64_t MB = 1 << 20;
+constexpr uint64_t CHECKPOINT_BYTES = 4 * MB;
+constexpr uint64_t VALUE_BYTES = MB / 4;
 
 static store_t *s_store;
 static size_t s_number;
@@ -114,7 +114,7 @@ Test (reserve, a_large_cache_needs_more_only_for_what_the_files_have_grown)
 
 /* ---- a disk that fills ---- */
 
-#define DISK_BYTES (110 * MB)
+constexpr uint64_t DISK_BYTES = 110 * MB;
 #define LOG_COPIES 3u /* of actors/replica/disk_space.c */
 
 /*  Mounts a small file system that goes with this process. False where that is not allowed. */

@@ -22,11 +22,12 @@
 
 #define KEYS 1500u
 #define STEPS 2500u
-#define VALUE_BYTES_MAX 9000u
-#define ENTRY_BYTES_MIN 40u /* in a leaf: a short key, and the number of an overflow page */
+constexpr uint64_t VALUE_BYTES_MAX = 9'000;
+/* An entry in a leaf has at least a short key, and the number of an overflow page. */
+constexpr uint64_t ENTRY_BYTES_MIN = 40;
 #define DICTIONARY_VALUES 2500u
-#define FRESH_BYTES 300u
-#define CACHE_BYTES (1u << 20)
+constexpr uint64_t FRESH_BYTES = 300;
+constexpr uint64_t CACHE_BYTES = 1 << 20;
 
 typedef struct {
     uint32_t version; /* of its last value; 0: it never had one */

@@ -9,8 +9,9 @@
 #include "store/record.h"
 
 #define KEYS 3000u
-#define VERSIONS_BYTES 91u /* of a record with one sibling, beside the client's value */
-#define NOISE_BYTES 4096u
+/* The bytes of a record with one sibling, beside the client's value. */
+constexpr uint64_t VERSIONS_BYTES = 91;
+constexpr uint64_t NOISE_BYTES = 4096;
 
 static char s_folder[FOLDER_PATH_BYTES];
 static store_t *s_store;

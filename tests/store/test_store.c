@@ -269,7 +269,7 @@ static void s_expect_large (rig_t *rig, bytes_t key, uint32_t seed, size_t size)
 }
 
 /* Far above what clients make; LIMIT_STATE_BYTES itself takes half a minute. */
-#define STATE_BYTES (100u << 20)
+constexpr uint64_t STATE_BYTES = 100 << 20;
 
 /* tier: release, only: store_bdb */
 CONTRACT (the_largest_keys_and_values_fit)

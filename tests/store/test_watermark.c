@@ -5,7 +5,7 @@
 
 #define LOG "log.0000000001"
 #define FLUSHED_COUNT 20 /* commits with a flush each; as many follow without one */
-#define SECTOR_BYTES 512u
+constexpr uint64_t SECTOR_BYTES = 512;
 
 static char s_folder[FOLDER_PATH_BYTES];
 

@@ -18,7 +18,7 @@ typedef enum {
  *  a full overflow page, a proposal that gets a base at once, and a record that does. */
 static const size_t VISIT_SIZES[] = {2048, 2049, 4070, 4071, 8184, 8224, 16383, 16384};
 #define VISIT_SIZES_COUNT (sizeof VISIT_SIZES / sizeof *VISIT_SIZES)
-#define VISIT_MAX_BYTES (2 * 16384u)
+constexpr uint64_t VISIT_MAX_BYTES = 2 * 16'384;
 
 static inline void visit_fill (uint8_t *data, size_t size, uint64_t seed)
 {

@@ -16,7 +16,7 @@
 
 #include "messages/bytes.h"
 
-#define CASES_OUTCOME_BYTES 16384u
+constexpr uint64_t CASES_OUTCOME_BYTES = 16'384;
 #define COUNT_OF(table) (sizeof (table) / sizeof *(table))
 #define EACH_ROW(row, table) \
     for (typeof (&(table)[0]) row = (table); row < (table) + COUNT_OF (table); row++)

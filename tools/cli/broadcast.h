@@ -12,10 +12,12 @@
 
 /*  How long a command waits for a silent member. `timeline` waits for all of --timeout.
  *  tools/backup/feed/member_poll.c and tools/gateways/web/poller.c have time-outs of their own. */
-#define BROADCAST_BRIEF_MS 1000u  /* for `ping`, `top`, `monitor`, hints, and changes of members */
-#define BROADCAST_REPORT_MS 5000u /* for a report, unless --timeout is shorter */
-#define BROADCAST_DOWN_MS 1000u   /* the max for a member that is reported as unreachable */
-#define BROADCAST_POLL_MS 20      /* the max between two calls of broadcast_work */
+/* The wait for `ping`, `top`, `monitor`, hints, and changes of members. */
+constexpr uint64_t BROADCAST_BRIEF_MS = 1'000;
+constexpr uint64_t BROADCAST_REPORT_MS = 5'000; /* for a report, unless --timeout is shorter */
+/* The max for a member that is reported as unreachable. */
+constexpr uint64_t BROADCAST_DOWN_MS = 1'000;
+constexpr uint64_t BROADCAST_POLL_MS = 20; /* the max between two calls of broadcast_work */
 
 /*  Set `options`, and zero the rest. */
 typedef struct {

@@ -6,6 +6,7 @@
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <signal.h>
 #include <spawn.h>
 #include <stdio.h>
@@ -23,8 +24,8 @@
 #include "messages/utf8.h"
 
 #define BLANKS " \t\r\n"
-#define LINE_BYTES (2u * 1024 * 1024) /* Linux passes no more to a program by default */
-#define COMPLETIONS 200u              /* limit of keys that are offered */
+constexpr uint64_t LINE_BYTES = 2 * 1024 * 1024; /* Linux passes no more to a program by default */
+#define COMPLETIONS 200u                         /* limit of keys that are offered */
 
 /*  Copies this program's own arguments, without the command. They apply to each line. */
 static void s_begin (shell_line_t *self, bool keep_json)
@@ -253,9 +254,9 @@ static command_exit_t s_run_file (void)
         worst = result > worst ? result : worst;
     }
     if (line.overflowed)
-        command_say (
-            "line %zu is longer than the limit of %u bytes; the lines after it were not run",
-            number, LINE_BYTES);
+        command_say ("line %zu is longer than the limit of %" PRIu64
+                     " bytes; the lines after it were not run",
+                     number, LINE_BYTES);
     else if (ferror (stdin))
         command_say ("standard input cannot be read: %s", strerror (errno));
     if ((line.overflowed || ferror (stdin)) && worst < COMMAND_REFUSED)

@@ -11,7 +11,7 @@
 #include "messages/memory.h"
 #include "messages/utf8.h"
 
-#define ESCAPE_BYTES 4u /* \xNN */
+constexpr uint64_t ESCAPE_BYTES = 4; /* \xNN */
 
 /*  Whether the data begins with \xNN. */
 static bool s_is_escape (const uint8_t *data, size_t size)

@@ -7,7 +7,7 @@
 #include "messages/memory.h"
 
 #define CONNECTIONS 4u
-#define AGAIN_US 100000u /* pause before a failed partition is retried */
+constexpr uint64_t AGAIN_US = 100'000; /* pause before a failed partition is retried */
 
 /*  The listing of one partition. */
 typedef struct part {

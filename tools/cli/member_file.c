@@ -18,8 +18,8 @@
 #include "tools/common/atomic_file.h"
 #include "tools/common/print.h"
 
-#define FILE_BYTES 131072u /* enough for 256 given nodes */
-#define FILES_COUNT 64u    /* of one name in a folder */
+constexpr uint64_t FILE_BYTES = 131'072; /* enough for 256 given nodes */
+#define FILES_COUNT 64u                  /* of one name in a folder */
 
 /* ---- reading ---- */
 

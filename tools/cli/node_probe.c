@@ -11,10 +11,10 @@
 #include "messages/endpoint.h"
 #include "messages/memory.h"
 
-#define LOOK_MS 20u
-#define GIVEN_MS 200u /* A probe tries only the given nodes for this time. */
+constexpr uint64_t LOOK_MS = 20;
+constexpr uint64_t GIVEN_MS = 200; /* A probe tries only the given nodes for this time. */
 #define PROBES_COUNT (3 * (size_t) LOGIN_NODES_COUNT)
-#define GREETING_BYTES 64u
+constexpr uint64_t GREETING_BYTES = 64;
 #define MECHANISM_AT 12u
 
 /*  The greeting of ZMTP 3.0 (ZeroMQ RFC 23). */

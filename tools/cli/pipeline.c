@@ -7,8 +7,8 @@
 #include "connect.h"
 #include "messages/memory.h"
 
-#define LOOK_US 10000u    /* between two attempts to connect */
-#define OTHERS_US 100000u /* once one connection is up, the others get so long */
+constexpr uint64_t LOOK_US = 10'000;    /* between two attempts to connect */
+constexpr uint64_t OTHERS_US = 100'000; /* once one connection is up, the others get so long */
 
 typedef struct {
     dispatch_t job; /* must be the first member */

@@ -7,7 +7,8 @@
 #include "node_view.h"
 #include "region_report.h"
 
-#define PATIENCE_MS 4000u /* It outlasts the default time-out, so one late reply is not enough. */
+/* It outlasts the default time-out, so one late reply is not enough. */
+constexpr uint64_t PATIENCE_MS = 4'000;
 
 static bool s_is_starved (const member_status_t *member)
 {

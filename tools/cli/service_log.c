@@ -5,14 +5,16 @@
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
 
-#define BUFFER_BYTES 16384u
-#define LINE_WAIT_MS 100 /* so that a log that works has each line before the service goes on */
-#define FLUSH_WAIT_MS 2000
+constexpr uint64_t BUFFER_BYTES = 16'384;
+/* This wait lets a log that works have each line before the service goes on. */
+constexpr uint64_t LINE_WAIT_MS = 100;
+constexpr uint64_t FLUSH_WAIT_MS = 2'000;
 
 /*  A process has one standard error, so this is static. */
 static struct {

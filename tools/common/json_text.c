@@ -9,8 +9,8 @@
 
 #include "messages/utf8.h"
 
-#define ONES (UINT64_MAX / 0xff) /* a word with 1 in each byte */
-#define CHUNK_BYTES 2048u        /* that json_text_quote escapes at a time */
+#define ONES (UINT64_MAX / 0xff)       /* a word with 1 in each byte */
+constexpr uint64_t CHUNK_BYTES = 2048; /* that json_text_quote escapes at a time */
 
 /*  The byte for each letter after a backslash, and the letter for each byte that needs one. */
 static const uint8_t s_bytes[256] = {['"'] = '"',  ['\\'] = '\\', ['/'] = '/',  ['b'] = '\b',

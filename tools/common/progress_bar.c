@@ -8,8 +8,8 @@
 #include "client/clock.h"
 #include "print.h"
 
-#define PROGRESS_BAR_TERMINAL_US 100000u
-#define PROGRESS_BAR_LINE_US 5000000u
+constexpr uint64_t PROGRESS_BAR_TERMINAL_US = 100'000;
+constexpr uint64_t PROGRESS_BAR_LINE_US = 5'000'000;
 
 void progress_bar_begin (progress_bar_t *self, const char *title, size_t total)
 {

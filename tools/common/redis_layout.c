@@ -7,13 +7,13 @@
 #include "messages/memory.h"
 
 #define ESCAPE 0xffu
-#define HEAD_BYTES 2u /* ESCAPE and a tag */
+constexpr uint64_t HEAD_BYTES = 2; /* ESCAPE and a tag */
 #define TAG_HASH 'h'
 #define TAG_SET 's'
 #define TAG_ZSET 'z'
 #define TAIL_AT (LIMIT_KEY_BYTES - REDIS_LAYOUT_TAIL_BYTES)
 #define TAIL_LABEL "#blake2#"
-#define TAIL_HASH_BYTES 16u
+constexpr uint64_t TAIL_HASH_BYTES = 16;
 
 /*  Whether the name can be stored as it is. */
 static bool s_plain (bytes_t name)

@@ -8,7 +8,7 @@
 
 #include "messages/score.h"
 
-#define REDIS_SCORE_BYTES 32u
+constexpr uint64_t REDIS_SCORE_BYTES = 32;
 
 typedef struct {
     double score;

@@ -9,7 +9,7 @@
 
 #include "print.h"
 
-#define DAY_S 86400
+constexpr int64_t DAY_S = 86'400;
 #define NUMBER_MAX 1000000000ul
 #define ZONE_NAME_MIN 3 /* letters, as in CET; PM and BC are no zones */
 #define ZONE_NAME_MAX 5

@@ -15,7 +15,7 @@
 #include "store/folder.h"
 
 #define PREFIX "CARTWHEELD_"
-#define NAME_BYTES 32u
+constexpr uint64_t NAME_BYTES = 32;
 
 void config_draft_open (config_draft_t *self, const char *file, const char *initial)
 {

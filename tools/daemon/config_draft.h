@@ -11,7 +11,7 @@
 
 #include "actors/runtime/config/config.h"
 
-#define CONFIG_DRAFT_VALUE_BYTES (LIMIT_CONFIG_LINE_BYTES + 1)
+constexpr uint64_t CONFIG_DRAFT_VALUE_BYTES = LIMIT_CONFIG_LINE_BYTES + 1;
 
 typedef struct {
     char *file;

@@ -17,7 +17,7 @@
 
 /*  In a subfolder, because a node moves the files of its data folder aside when it renews them. */
 #define FILE_IN_DATA "/config/node.cfg"
-#define PATH_BYTES (2 * LIMIT_PATH_BYTES)
+constexpr uint64_t PATH_BYTES = 2 * LIMIT_PATH_BYTES;
 /*  Those of config/cartwheel.service.in, as the package installs it. */
 #define SERVICE_DATA "/var/lib/cartwheel/node"
 #define SERVICE_OPTIONS "/etc/cartwheel/node.env"

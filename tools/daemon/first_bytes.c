@@ -59,7 +59,7 @@ ssize_t first_bytes_received (int file, const void *data, ssize_t got)
         s_expect (file, 0);
     } else if (got > 0)
         s_expect (file, missing - got);
-    else if (missing < ZMTP_GREETING_BYTES && (got == 0 || errno == ECONNRESET)) {
+    else if (missing < (ssize_t) ZMTP_GREETING_BYTES && (got == 0 || errno == ECONNRESET)) {
         errno = INPUT_BROKE_OFF;
         return -1;
     }

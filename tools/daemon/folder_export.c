@@ -24,7 +24,7 @@
 #include "store/salvage/salvage.h"
 
 #define PAGE_KEYS 256u /* keys read at once: a store accepts no other call during a scan */
-#define PART_CACHE_BYTES (64u << 20)
+constexpr uint64_t PART_CACHE_BYTES = 64 << 20;
 
 /*  A key's position, which is the same in both databases except for the slot. */
 typedef struct {

@@ -15,8 +15,8 @@
 #include "messages/escape.h"
 #include "tools/common/secret_places.h"
 
-#define ADDRESS_BYTES ESCAPE_WORD_BYTES (LIMIT_ENDPOINT_BYTES)
-#define COMMAND_BYTES (ESCAPE_WORD_BYTES (PATH_MAX) + ADDRESS_BYTES + 64)
+constexpr uint64_t ADDRESS_BYTES = ESCAPE_WORD_BYTES (LIMIT_ENDPOINT_BYTES);
+constexpr uint64_t COMMAND_BYTES = ESCAPE_WORD_BYTES (PATH_MAX) + ADDRESS_BYTES + 64;
 
 /*  Writes the node's client endpoint as HOST:PORT, quoted for a shell. */
 static char *s_address (const char *endpoint, char word[ADDRESS_BYTES])

@@ -21,9 +21,9 @@
 #include "actors/runtime/net/input_hooks.h"
 
 /*  core/memory_share.h scales this to the node's memory. The last frame may pass it. */
-#define INPUT_BUDGET_BYTES (64u << 20)
-#define INPUT_BUDGET_MIN_BYTES (8u << 20)
-#define INPUT_BUDGET_SURPLUS_BYTES (4u << 20)
+constexpr uint64_t INPUT_BUDGET_BYTES = 64 << 20;
+constexpr uint64_t INPUT_BUDGET_MIN_BYTES = 8 << 20;
+constexpr uint64_t INPUT_BUDGET_SURPLUS_BYTES = 4 << 20;
 #define INPUT_BUDGET_DESCRIPTORS_COUNT 65536u /* A connection with a higher one is refused. */
 
 extern const input_hooks_t input_budget_hooks;

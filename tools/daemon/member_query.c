@@ -10,8 +10,8 @@
 #include "tools/cli/interrupt.h"
 #include "tools/common/host_address.h"
 
-#define WAIT_MS 3000u
-#define POLL_MS 20
+constexpr uint64_t WAIT_MS = 3'000;
+constexpr uint64_t POLL_MS = 20;
 #define CONTACTS_MAX 32u /* at once */
 
 typedef struct {

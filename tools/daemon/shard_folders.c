@@ -21,9 +21,9 @@
 #include "store/salvage/salvage.h"
 #include "store/salvage/verify.h"
 
-#define DISCARDED "discarded"              /* a folder while it is deleted */
-#define NEW_LOG_BYTES (100u << 20)         /* the log files of a store that takes in slots */
-#define ASIDE_SUFFIX "-" FOLDER_SHARD "%u" /* of a shard's store in the node's folder */
+#define DISCARDED "discarded"                 /* a folder while it is deleted */
+constexpr uint64_t NEW_LOG_BYTES = 100 << 20; /* the log files of a store that takes in slots */
+#define ASIDE_SUFFIX "-" FOLDER_SHARD "%u"    /* of a shard's store in the node's folder */
 
 bool shard_folders_preflight (const config_t *node, const char *file, buffer_t *faults)
 {

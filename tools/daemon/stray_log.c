@@ -5,7 +5,7 @@
 #include <pthread.h>
 #include <stdio.h>
 
-#define QUIET_US 10000000u /* between two lines of one reason */
+constexpr uint64_t QUIET_US = 10'000'000; /* between two lines of one reason */
 #define GATEWAY "a node does not serve that, so give the client the address of the gateway "
 
 /*  The connections of one reason that are not logged yet. */

@@ -22,12 +22,13 @@
 #include "shard_folders.h"
 #include "shard_process.h"
 
-#define TICK_MS 250
-#define PAUSE_MIN_US 250000u
-#define PAUSE_MAX_US 16000000u
-#define STEADY_US 10000000u /* A shard that has run so long begins with the least pause again. */
-#define LOCK_MS 3000        /* The shards of a killed supervisor end within this time. */
-#define LOCK_PAUSE_MS 20
+constexpr uint64_t TICK_MS = 250;
+constexpr uint64_t PAUSE_MIN_US = 250'000;
+constexpr uint64_t PAUSE_MAX_US = 16'000'000;
+/* A shard that has run so long begins with the least pause again. */
+constexpr uint64_t STEADY_US = 10'000'000;
+constexpr int LOCK_MS = 3'000; /* The shards of a killed supervisor end within this time. */
+constexpr int LOCK_PAUSE_MS = 20;
 
 typedef struct {
     pid_t pid;     /* 0: it does not run */

@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define ZMTP_GREETING_BYTES 64
+constexpr uint64_t ZMTP_GREETING_BYTES = 64;
 
 typedef struct {
     uint64_t size;

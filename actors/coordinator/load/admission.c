@@ -1,8 +1,8 @@
 /*  admission.c - see admission.h. */
 #include "admission.h"
 
-#define INTERVAL_US 100000u
-#define OVERLOAD_US 1000000u
+constexpr uint64_t INTERVAL_US = 100'000;
+constexpr uint64_t OVERLOAD_US = 1'000'000;
 #define RISE_SHARE 8u    /* it rises by an eighth */
 #define MANY_REQUESTS 8u /* a client with so many in progress leaves ... */
 #define OTHERS_SHARE 4u  /* ... a fourth to others */

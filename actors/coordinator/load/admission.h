@@ -17,7 +17,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define ADMISSION_TARGET_US 20000u
+constexpr uint64_t ADMISSION_TARGET_US = 20'000;
 #define ADMISSION_MIN 256u /* the lowest limit */
 
 typedef struct {

@@ -3,8 +3,8 @@
  */
 #include "hedge.h"
 
-#define MIN_US 4000u
-#define MAX_US 200000u
+constexpr uint64_t MIN_US = 4'000;
+constexpr uint64_t MAX_US = 200'000;
 #define SCALE 256u
 #define READS 20u       /* one read in so many may be hedged; this also sets the percentile */
 #define STEP_SHARE 512u /* a step is this fraction of the estimate */

@@ -3,11 +3,11 @@
 
 #include "core/memory_share.h"
 
-#define USUAL_SHARE 8u       /* each new size counts for an eighth of the average */
-#define USUAL_MAX (1u << 20) /* larger states say nothing about the next one */
-#define PAGE_BYTES 65536u    /* of a page of keys */
-#define MANY_REQUESTS 8u     /* a client with so many requests in progress leaves ... */
-#define OTHERS_SHARE 4u      /* ... a fourth of the budget to others */
+#define USUAL_SHARE 8u                  /* each new size counts for an eighth of the average */
+#define USUAL_MAX (1u << 20)            /* larger states say nothing about the next one */
+constexpr uint64_t PAGE_BYTES = 65'536; /* of a page of keys */
+#define MANY_REQUESTS 8u                /* a client with so many requests in progress leaves ... */
+#define OTHERS_SHARE 4u                 /* ... a fourth of the budget to others */
 
 static uint64_t s_oversized_bytes (const coordinator_t *self)
 {

@@ -4,16 +4,17 @@
 #include "core/hash.h"
 #include "pings.h"
 
-#define BUSY_COUNT 16u          /* With fewer small requests in progress, none is refused, ... */
-#define SLOW_COUNT 4u           /* ... unless there are so many, and a recent write has taken ... */
-#define SLOW_SHARE 4u           /* ... this share of its time-out. */
-#define WINDOW_US 1000000u      /* Older replies count half. */
-#define PING_US 50000u          /* From this wait on, owners are pinged at this interval. */
-#define TIMEOUT_MIN_US 500000u  /* A shorter time-out is a client's search for a fast node. */
-#define LASTS_US 1000000u       /* after the last refusal */
-#define REPORTED_US 5000000u    /* likewise, for `status` */
-#define LEAD_COUNT 16u          /* So many votes replace the cause that `status` names. */
-#define TIGHT_US 3000000u       /* of the lower limits on the wait */
+#define BUSY_COUNT 16u /* With fewer small requests in progress, none is refused, ... */
+#define SLOW_COUNT 4u  /* ... unless there are so many, and a recent write has taken ... */
+#define SLOW_SHARE 4u  /* ... this share of its time-out. */
+constexpr uint64_t WINDOW_US = 1'000'000; /* Older replies count half. */
+constexpr uint64_t PING_US = 50'000; /* From this wait on, owners are pinged at this interval. */
+/* A shorter time-out is a client's search for a fast node. */
+constexpr uint64_t TIMEOUT_MIN_US = 500'000;
+constexpr uint64_t LASTS_US = 1'000'000;    /* after the last refusal */
+constexpr uint64_t REPORTED_US = 5'000'000; /* likewise, for `status` */
+#define LEAD_COUNT 16u                   /* So many votes replace the cause that `status` names. */
+constexpr uint64_t TIGHT_US = 3'000'000; /* of the lower limits on the wait */
 #define MANY_REQUESTS_COUNT 16u /* A client with so many in progress is refused before others. */
 
 /*  The limits, of which three are percentages of a request's time-out. */

@@ -20,7 +20,7 @@
 #include "actors/coordinator/operation.h"
 
 /*  From this size on, one write or several requests together count as much work. */
-#define OVERLOAD_LARGE_BYTES 65536u
+constexpr uint64_t OVERLOAD_LARGE_BYTES = 65'536;
 
 typedef struct coordinator coordinator_t;
 

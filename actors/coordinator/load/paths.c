@@ -17,9 +17,11 @@
 #define DISSENT_TICKS 6u
 #define AGREED_TICKS 3u /* For this long, a peer's report may predate this process. */
 #define BACKLOG_TICKS 3u
-#define SLOW_US 1500000u   /* A peer is slow if a ping is unanswered for this long. */
-#define RECENT_US 3000000u /* A peer stays slow, or is pinged after a time-out, this long. */
-#define STALE_MS 4000u     /* In a small cluster, a peer is also slow if its stamp is older. */
+constexpr uint64_t SLOW_US = 1'500'000; /* A peer is slow if a ping is unanswered for this long. */
+/* A peer stays slow, or is pinged after a time-out, this long. */
+constexpr uint64_t RECENT_US = 3'000'000;
+/* In a small cluster, a peer is also slow if its stamp is older. */
+constexpr uint64_t STALE_MS = 4'000;
 #define SUCCESSORS_COUNT 3u
 
 static path_t s_path (const coordinator_t *self, uint64_t node)

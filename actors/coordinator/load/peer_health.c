@@ -6,15 +6,16 @@
 
 #include "messages/memory.h"
 
-#define MAX_US 2000000u
+constexpr uint64_t MAX_US = 2'000'000;
 #define MISSES_MAX 3u
-#define SUSPECT_EVERY_US 250000u
+constexpr uint64_t SUSPECT_EVERY_US = 250'000;
 #define FLUSHES_COUNT 512u
-#define CATCH_UP_US 20000000u /* hints and a comparison take seconds */
+constexpr uint64_t CATCH_UP_US = 20'000'000; /* hints and a comparison take seconds */
 #define SLOW_FACTOR 2u
-#define SLOW_MARGIN_US 1000u  /* smaller differences do not justify an uneven load */
-#define OWN_MARGIN_US 100000u /* likewise for this node's replica, which costs no messages */
-#define MEAN_BITS 48u         /* hold any mean of rtt.h */
+constexpr uint64_t SLOW_MARGIN_US = 1'000; /* smaller differences do not justify an uneven load */
+/* Likewise for this node's replica, which costs no messages. */
+constexpr uint64_t OWN_MARGIN_US = 100'000;
+#define MEAN_BITS 48u /* hold any mean of rtt.h */
 
 void peer_health_clear (peer_health_t *self)
 {

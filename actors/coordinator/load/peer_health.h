@@ -15,8 +15,9 @@
 #include "actors/coordinator/quorum.h"
 #include "core/rtt.h"
 
-#define PEER_HEALTH_MARGIN_US 20000u /* the least that a time-out has on top of the mean */
-#define PEER_HEALTH_PING_US 1000000u /* An older ping says nothing about a queue. */
+/* The least that a time-out has on top of the mean. */
+constexpr uint64_t PEER_HEALTH_MARGIN_US = 20'000;
+constexpr uint64_t PEER_HEALTH_PING_US = 1'000'000; /* An older ping says nothing about a queue. */
 
 /*  A peer answers at once, or after a flush of its disk. */
 typedef enum { PEER_HEALTH_QUICK, PEER_HEALTH_FLUSH, PEER_HEALTH_KINDS } peer_health_kind_t;

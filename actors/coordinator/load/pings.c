@@ -3,14 +3,17 @@
 
 #include "actors/coordinator/cross_region.h"
 
-#define REPEAT_MAX_US 250000u /* between two pings without an answer */
-#define RECENT_US 400000u     /* An older ping says nothing about a silence. */
-#define GAP_MAX_US 150000u    /* A longer time without any answer counts only so much as work. */
-#define BUSY_US 100000u       /* A replica counts as busy for so long after an answer, ... */
-#define ALIVE_US 250000u      /* ... and as alive for so long. */
-#define LOADED_US 600000u     /* between two answers of a loaded replica, beside its flush */
-#define BUSY_FACTOR 4u  /* of a flush over the queue of a busy replica, if the disk is to blame */
-#define QUEUE_US 20000u /* A shorter `flush_us` is one usual flush, and no queue. */
+constexpr uint64_t REPEAT_MAX_US = 250'000; /* between two pings without an answer */
+constexpr uint64_t RECENT_US = 400'000;     /* An older ping says nothing about a silence. */
+/* A longer time without any answer counts only so much as work. */
+constexpr uint64_t GAP_MAX_US = 150'000;
+/* A replica counts as busy for so long after an answer, ... */
+constexpr uint64_t BUSY_US = 100'000;
+constexpr uint64_t ALIVE_US = 250'000; /* ... and as alive for so long. */
+/* The time between two answers of a loaded replica, beside its flush. */
+constexpr uint64_t LOADED_US = 600'000;
+#define BUSY_FACTOR 4u /* of a flush over the queue of a busy replica, if the disk is to blame */
+constexpr uint64_t QUEUE_US = 20'000; /* A shorter `flush_us` is one usual flush, and no queue. */
 
 static uint64_t s_min (uint64_t one, uint64_t other)
 {

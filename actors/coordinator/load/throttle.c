@@ -5,16 +5,16 @@
 
 #include "messages/limits.h"
 
-#define FIRST_SLICES 1u     /* at each begin of background work */
-#define MIN_US 500u         /* clients do not notice less */
-#define MAX_US 100000u      /* the highest threshold */
-#define UNKNOWN_US 5000u    /* the threshold before the first quiet period */
-#define QUIET_PERCENT 150u  /* of the measured latency without background work */
-#define ROOM_PERCENT 80u    /* of the threshold: below this, a slice is added */
-#define PERIOD_SAMPLES 200u /* so many end a period, ... */
-#define PERIOD_SECONDS 4u   /* ... and so does this time */
-#define QUIET_PERIODS 64u   /* with so many, all count half */
-#define UNTOLD_SECONDS 8u   /* until the next slice, if no client's latency is known */
+#define FIRST_SLICES 1u                /* at each begin of background work */
+constexpr uint64_t MIN_US = 500;       /* clients do not notice less */
+constexpr uint64_t MAX_US = 100'000;   /* the highest threshold */
+constexpr uint64_t UNKNOWN_US = 5'000; /* the threshold before the first quiet period */
+#define QUIET_PERCENT 150u             /* of the measured latency without background work */
+#define ROOM_PERCENT 80u               /* of the threshold: below this, a slice is added */
+#define PERIOD_SAMPLES 200u            /* so many end a period, ... */
+constexpr uint64_t PERIOD_SECONDS = 4; /* ... and so does this time */
+#define QUIET_PERIODS 64u              /* with so many, all count half */
+constexpr uint64_t UNTOLD_SECONDS = 8; /* until the next slice, if no client's latency is known */
 #define PERCENTILE 99u
 #define MEDIAN 50u
 #define OCTAVE 8u     /* buckets to a power of two */

@@ -3,7 +3,7 @@
 
 #include "proposer_state.h"
 
-#define RIVAL_US (LIMIT_RIVAL_MS * 1000ull)
+constexpr uint64_t RIVAL_US = LIMIT_RIVAL_MS * 1'000;
 
 static key_bucket_t *s_bucket (key_queue_t *self, const operation_t *operation)
 {

@@ -10,11 +10,12 @@
 #include "messages/codec.h"
 #include "messages/limits.h"
 
-#define LEASE_US (LIMIT_TURN_MS * 1000ull) /* without a step of the lessee */
-#define LEASE_MAX_US 3000000u              /* in any case */
-#define LEASE_WAITER_US 1000000u           /* A waiter keeps its place for so long after an ask. */
-#define LEASE_KEY_PLACES_COUNT 256u        /* places for one key */
-#define LEASE_PLACES_COUNT 2048u           /* for all keys */
+constexpr uint64_t LEASE_US = LIMIT_TURN_MS * 1'000; /* without a step of the lessee */
+constexpr uint64_t LEASE_MAX_US = 3'000'000;         /* in any case */
+/* A waiter keeps its place for so long after an ask. */
+constexpr uint64_t LEASE_WAITER_US = 1'000'000;
+#define LEASE_KEY_PLACES_COUNT 256u /* places for one key */
+#define LEASE_PLACES_COUNT 2048u    /* for all keys */
 
 /*  The `step` of a MESSAGE_turn. The first three are those of a request, the others answers. */
 typedef enum { TURN_ASK, TURN_KEEP, TURN_END, TURN_FREE, TURN_AWAITED, TURN_FULL } turn_step_t;

@@ -8,9 +8,10 @@
 #include "actors/coordinator/reply.h"
 #include "stalls.h"
 
-#define ASK_US 100000u     /* An ask is repeated at this interval. */
-#define SILENCE_US 400000u /* After this time without an answer, the next owner is the keeper. */
-#define DEFER_US 5000u
+constexpr uint64_t ASK_US = 100'000; /* An ask is repeated at this interval. */
+/* After this time without an answer, the next owner is the keeper. */
+constexpr uint64_t SILENCE_US = 400'000;
+constexpr uint64_t DEFER_US = 5'000;
 static_assert (2 * ASK_US < LEASE_US, "a lost grant is repeated before its turn lapses");
 static_assert (3 * ASK_US < SILENCE_US && SILENCE_US < LEASE_WAITER_US,
                "lost asks cost a waiter neither its keeper nor its place");

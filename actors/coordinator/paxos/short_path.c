@@ -15,8 +15,8 @@
 #include "votes.h"
 
 #define OWNERS_COUNT 3u
-#define MARGIN_US 4000u  /* A step waits for this time, and ... */
-#define FLUSH_FACTOR 3u  /* ... for so many of its owner's usual flushes. */
+constexpr uint64_t MARGIN_US = 4'000; /* A step waits for this time, and ... */
+#define FLUSH_FACTOR 3u               /* ... for so many of its owner's usual flushes. */
 #define HOME_FACTOR 2u   /* The home gets more time, since all its work is lost if it is late. */
 #define TIMEOUT_SHARE 8u /* A step may take this part of the time-out, so a vote can follow. */
 

@@ -7,11 +7,13 @@
 #include "phases.h"
 #include "actors/coordinator/reply.h"
 
-#define CHECK_US 100000u   /* A request is late after this time, and is then checked so often. */
-#define SILENCE_US 500000u /* A replica is silent after this time, ... */
-#define BYTES_A_US 16u     /* ... and a microsecond for so many bytes of the requests here. */
+/* A request is late after this time, and is then checked so often. */
+constexpr uint64_t CHECK_US = 100'000;
+constexpr uint64_t SILENCE_US = 500'000; /* A replica is silent after this time, ... */
+/* The pause grows by a microsecond for so many bytes of the requests here. */
+constexpr uint64_t BYTES_A_US = 16;
 /*  An overload or a large write explains a longer silence. */
-#define QUEUED_SILENCE_US (4 * SILENCE_US)
+constexpr uint64_t QUEUED_SILENCE_US = 4 * SILENCE_US;
 
 typedef enum { STALL_NONE, STALL_STORE, STALL_CUT_OFF } stall_t;
 

@@ -15,12 +15,15 @@
 
 /*  A vote always waits for a flush, and gets this extra time. The usual time-outs are learned from
  *  plain writes, which may wait for none. */
-#define FLUSH_US 100000u
-#define SLOW_BYTES 65536u /* An owner needs longer than a usual vote for such a state. */
-#define BYTES_A_US 32u    /* An owner gets one more microsecond for so many bytes of a proposal. */
-#define RISE_US 25000u    /* `vote_us` at most doubles, plus this, so one pause counts little. */
-#define FALL_VOTES 16u    /* It falls by this share of the difference. */
-#define RIVAL_FACTOR 3u   /* A rival's vote may have to wait for another flush before its own. */
+constexpr uint64_t FLUSH_US = 100'000;
+/* An owner needs longer than a usual vote for such a state. */
+constexpr uint64_t SLOW_BYTES = 65'536;
+/* An owner gets one more microsecond for so many bytes of a proposal. */
+constexpr uint64_t BYTES_A_US = 32;
+/* `vote_us` at most doubles, plus this, so one pause counts little. */
+constexpr uint64_t RISE_US = 25'000;
+#define FALL_VOTES 16u  /* It falls by this share of the difference. */
+#define RIVAL_FACTOR 3u /* A rival's vote may have to wait for another flush before its own. */
 
 void votes_end (coordinator_t *self, operation_t *operation)
 {

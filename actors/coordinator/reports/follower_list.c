@@ -6,7 +6,7 @@
 
 #include "messages/memory.h"
 
-#define RUNNING_MS 10000u /* A gateway that runs reports every 2 s. */
+constexpr uint64_t RUNNING_MS = 10'000; /* A gateway that runs reports every 2 s. */
 
 static void s_clear (listed_follower_t *entry)
 {

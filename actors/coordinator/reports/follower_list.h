@@ -12,8 +12,8 @@
 
 #include "messages/codec.h"
 
-#define FOLLOWER_LIST_KEEP_US UINT64_C (86400000000)
-#define FOLLOWER_LIST_KEEP_GATEWAY_US UINT64_C (3600000000)
+constexpr uint64_t FOLLOWER_LIST_KEEP_US = 86'400'000'000;
+constexpr uint64_t FOLLOWER_LIST_KEEP_GATEWAY_US = 3'600'000'000;
 
 typedef struct {
     /* The sender's name, and its folder or address. Both are owned. A free entry has no name. */

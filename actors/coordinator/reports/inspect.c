@@ -14,8 +14,8 @@
 #include "core/key/key_expiry.h"
 #include "core/key/counter_share.h"
 
-#define RAW_BYTES 16u
-#define SILENT_US 250000u /* A shorter wait for a member says nothing about it. */
+constexpr uint64_t RAW_BYTES = 16;
+constexpr uint64_t SILENT_US = 250'000; /* A shorter wait for a member says nothing about it. */
 
 static bytes_t s_uint (uint64_t value)
 {

@@ -9,8 +9,8 @@
 #include "actors/coordinator/load/paths.h"
 #include "margins.h"
 
-#define UNSENT_US 10000000u /* until the region knows of an unsent write, ... */
-#define START_US 3000000u   /* ... and of this node's start */
+constexpr uint64_t UNSENT_US = 10'000'000; /* until the region knows of an unsent write, ... */
+constexpr uint64_t START_US = 3'000'000;   /* ... and of this node's start */
 
 /*  Returns a bit for each remote slot for which neither its owner nor a hint has the write. */
 static unsigned s_lacking (const coordinator_t *self, const operation_t *operation)

@@ -12,9 +12,10 @@
 
 #include "core/effects.h"
 
-#define PAUSES_PULSE_US 50000u
-#define PAUSES_MIN_US 50000u       /* A shorter delay is no pause. */
-#define PAUSES_ACTIVE_US 60000000u /* The node has clients for so long after a request. */
+constexpr uint64_t PAUSES_PULSE_US = 50'000;
+constexpr uint64_t PAUSES_MIN_US = 50'000; /* A shorter delay is no pause. */
+/* The node has clients for so long after a request. */
+constexpr uint64_t PAUSES_ACTIVE_US = 60'000'000;
 
 /*  It begins zeroed. */
 typedef struct {

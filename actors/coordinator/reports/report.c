@@ -28,8 +28,10 @@
 #define PROTOCOL 1
 #define PAUSABLE 3u /* kinds of background work */
 #define HASH_NAME "xxh3-64"
-#define STATS_WAIT_US 500000u  /* the wait for store_stats; then the previous ones are used */
-#define STATS_AGE_US 30000000u /* the age limit of that one: the disk then counts as dead */
+/* The wait for store_stats; then the previous ones are used. */
+constexpr uint64_t STATS_WAIT_US = 500'000;
+/* The age limit of that one: the disk then counts as dead. */
+constexpr uint64_t STATS_AGE_US = 30'000'000;
 
 /*  The caller owns the text. */
 static bytes_t s_cluster_id (const ring_t *ring)
@@ -400,7 +402,7 @@ static void s_shared_settings (const coordinator_t *self, status_reply_t *status
         GIVE (status_reply, status, cluster_id, s_cluster_id (self->ring));
 }
 
-#define OVERLAP_US 2500000u /* One report may be lost. */
+constexpr uint64_t OVERLAP_US = 2'500'000; /* One report may be lost. */
 
 /*  Fills in `expiry_waits` and `purge_overdue` (replica/purge/overdue.h), with its cause. */
 static void s_purges (const coordinator_t *self, status_reply_t *status)

@@ -14,7 +14,7 @@
 
 #define SLOW_REQUESTS_LATEST_COUNT 64u
 #define SLOW_REQUESTS_SLOWEST_COUNT 64u
-#define SLOW_REQUESTS_FRESH_MS 3600000u
+constexpr uint64_t SLOW_REQUESTS_FRESH_MS = 3'600'000;
 #define SLOW_REQUESTS_EVENTS_COUNT 10u
 
 typedef struct coordinator coordinator_t;

@@ -6,7 +6,7 @@
 #include "core/user_table.h"
 #include "messages/memory.h"
 
-#define IN_USE_US 60000000u
+constexpr uint64_t IN_USE_US = 60'000'000;
 
 static bool s_is_member (const ring_t *ring, bytes_t address)
 {

@@ -114,7 +114,7 @@ void time_account_add (const coordinator_t *self, operation_t *operation, const 
 
 /* ---- the sentence ---- */
 
-#define NAMES_BYTES (WAIT_NODES_COUNT * (LIMIT_NAME_BYTES + sizeof " and "))
+constexpr uint64_t NAMES_BYTES = WAIT_NODES_COUNT * (LIMIT_NAME_BYTES + sizeof " and ");
 
 /*  Writes a list such as "a, b and c". */
 static void s_name (const coordinator_t *self, const wait_blame_t *blame, char names[NAMES_BYTES])

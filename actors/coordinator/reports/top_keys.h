@@ -14,8 +14,8 @@
 
 #define TOP_KEYS_BUSY_COUNT 64u
 #define TOP_KEYS_LARGE_COUNT 16u
-#define TOP_KEYS_HALF_S 10u
-#define TOP_KEYS_KEPT_S 3600u
+constexpr uint64_t TOP_KEYS_HALF_S = 10;
+constexpr uint64_t TOP_KEYS_KEPT_S = 3'600;
 
 typedef struct {
     bytes_t key; /* The key, which is owned. It is empty if the place is free. */

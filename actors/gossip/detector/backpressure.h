@@ -11,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define BACKPRESSURE_SECONDS 3u /* for which a report counts, with the present one */
+constexpr uint64_t BACKPRESSURE_SECONDS = 3; /* for which a report counts, with the present one */
 
 /*  Zeroed: no client waits. */
 typedef struct {

@@ -9,12 +9,12 @@
 #include "peer_clock.h"
 #include "probe_budget.h"
 
-#define INTERVAL_US 1000000u
-#define TIMEOUT_MIN_US 100000u
-#define TIMEOUT_MAX_US 2000000u
+constexpr uint64_t INTERVAL_US = 1'000'000;
+constexpr uint64_t TIMEOUT_MIN_US = 100'000;
+constexpr uint64_t TIMEOUT_MAX_US = 2'000'000;
 #define MISSES 3u
 #define STRAIN_MAX 8u
-#define PRECISION_US 500000u /* of the age of a stamp, in a large cluster */
+constexpr uint64_t PRECISION_US = 500'000; /* of the age of a stamp, in a large cluster */
 
 void failure_detector_init (failure_detector_t *self)
 {

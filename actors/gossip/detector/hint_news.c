@@ -1,9 +1,12 @@
 /*  hint_news.c - see hint_news.h. */
 #include "hint_news.h"
 
-#define RETURN_US 6000000u /* A write waits up to 5 s for a link before it enters an outbox. */
-#define ABSENT_US 400000u  /* A peer may find this node down after so long a silence. */
-#define NOTICE_US 500000u  /* A remote member has noticed a return, and counted its outbox anew. */
+/* A write waits up to 5 s for a link before it enters an outbox. */
+constexpr uint64_t RETURN_US = 6'000'000;
+/* A peer may find this node down after so long a silence. */
+constexpr uint64_t ABSENT_US = 400'000;
+/* A remote member has noticed a return, and counted its outbox anew. */
+constexpr uint64_t NOTICE_US = 500'000;
 
 static bool s_is_near (const gossip_t *self, uint64_t node)
 {

@@ -9,11 +9,12 @@
 #include "messages/memory.h"
 #include "neighbours.h"
 
-#define LATE_US 100000u     /* TCP needs twice as long to resend a packet. */
-#define RECENT_US 10000000u /* Trouble is over after this time without a sign of it. */
-#define WINDOW_US 30000000u /* Older samples do not count. */
-#define ALERT_FACTOR 10u    /* of the samples in a second */
-#define EXCUSED_COUNT 2u    /* the max nodes that are left out */
+constexpr uint64_t LATE_US = 100'000; /* TCP needs twice as long to resend a packet. */
+/* Trouble is over after this time without a sign of it. */
+constexpr uint64_t RECENT_US = 10'000'000;
+constexpr uint64_t WINDOW_US = 30'000'000; /* Older samples do not count. */
+#define ALERT_FACTOR 10u                   /* of the samples in a second */
+#define EXCUSED_COUNT 2u                   /* the max nodes that are left out */
 
 /* ---- taking samples ---- */
 

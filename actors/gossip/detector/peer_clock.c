@@ -1,8 +1,8 @@
 /*  peer_clock.c - see peer_clock.h. */
 #include "peer_clock.h"
 
-#define CLOCK_STEP_MS 1000ull /* A larger jump of a wall clock means that it was set. */
-#define DELAYED_US 20000u     /* A report that is so late says nothing about a drift. */
+constexpr uint64_t CLOCK_STEP_MS = 1'000; /* A larger jump of a wall clock means that it was set. */
+constexpr uint64_t DELAYED_US = 20'000;   /* A report that is so late says nothing about a drift. */
 
 /*  Returns the latest time at which a report can have been made, by the peer's stamp. A report that
  *  is at most `late_us` old counts as made now. */

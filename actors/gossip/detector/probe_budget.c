@@ -1,14 +1,17 @@
 /*  probe_budget.c - see probe_budget.h. */
 #include "probe_budget.h"
 
-#define DOUBT_US 3500000u /* of silence, before the first probe: the last one ends at 5 s */
-#define REFRESH_US (LIMIT_MESSAGE_AGE_MS * 1000ull / 3) /* a stamp of this age causes a probe */
+/* The silence before the first probe; the last probe ends at 5 s. */
+constexpr uint64_t DOUBT_US = 3'500'000;
+/* A stamp of this age causes a probe. */
+constexpr uint64_t REFRESH_US = LIMIT_MESSAGE_AGE_MS * 1'000 / 3;
 
-#define OWED_MAX_US 8000000u /* a small cluster forgets a probe after this time too */
+/* A small cluster forgets a probe after this time too. */
+constexpr uint64_t OWED_MAX_US = 8'000'000;
 
-#define COST_US 200000u   /* the budget grows by one probe in this time */
-#define RETRY_US 1000000u /* for a probe that the budget refused */
-#define LAG_US 1500000u   /* without a timely answer: more than a round of probes */
+constexpr uint64_t COST_US = 200'000;    /* the budget grows by one probe in this time */
+constexpr uint64_t RETRY_US = 1'000'000; /* for a probe that the budget refused */
+constexpr uint64_t LAG_US = 1'500'000;   /* without a timely answer: more than a round of probes */
 #define VAIN_MAX 32u
 #define HOPS 4u /* a heartbeat ages on its way by up to so many delays of an answer */
 

@@ -18,11 +18,11 @@
 
 #include "failure_detector.h"
 
-#define PROBE_BUDGET_TRIES 4u            /* before a silent peer is down */
-#define PROBE_BUDGET_SILENCE_US 5000000u /* before a silent peer is down */
-#define PROBE_BUDGET_SOON_US 250000u     /* the first pause between two tries */
-#define PROBE_BUDGET_PAUSE_MAX_US 4000000u
-#define PROBE_BUDGET_TIMELY_US 250000u
+#define PROBE_BUDGET_TRIES 4u                           /* before a silent peer is down */
+constexpr uint64_t PROBE_BUDGET_SILENCE_US = 5'000'000; /* before a silent peer is down */
+constexpr uint64_t PROBE_BUDGET_SOON_US = 250'000;      /* the first pause between two tries */
+constexpr uint64_t PROBE_BUDGET_PAUSE_MAX_US = 4'000'000;
+constexpr uint64_t PROBE_BUDGET_TIMELY_US = 250'000;
 
 /*  The peer answered a probe after `delay_us`. */
 void probe_budget_answered (failure_detector_t *self, watched_peer_t *peer, uint64_t delay_us,

@@ -21,7 +21,7 @@
 
 typedef struct gossip gossip_t;
 
-#define WEAK_MAX_AGE_US 20000000u /* Then the weak answers are forgotten. */
+constexpr uint64_t WEAK_MAX_AGE_US = 20'000'000; /* Then the weak answers are forgotten. */
 
 typedef struct {
     uint64_t since_us; /* When the first weak answer came. */

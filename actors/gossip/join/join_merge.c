@@ -8,9 +8,9 @@
 
 #include "actors/gossip/hello.h"
 
-#define AGAIN_US 250000u    /* between two requests */
-#define SILENCE_US 2500000u /* without an answer; the operator waits for 3 s */
-#define PATIENCE_US 15000000u
+constexpr uint64_t AGAIN_US = 250'000;     /* between two requests */
+constexpr uint64_t SILENCE_US = 2'500'000; /* without an answer; the operator waits for 3 s */
+constexpr uint64_t PATIENCE_US = 15'000'000;
 
 void join_merge_clear (gossip_t *self)
 {

@@ -7,10 +7,10 @@
 
 #include "actors/gossip/gossip_state.h"
 
-#define FRESH_US 3500000u   /* three greetings, of which two may be lost */
-#define OPENING_US 1000000u /* The first greetings do not ask which seed answers. */
+constexpr uint64_t FRESH_US = 3'500'000;   /* three greetings, of which two may be lost */
+constexpr uint64_t OPENING_US = 1'000'000; /* The first greetings do not ask which seed answers. */
 /*  A name server commonly keeps a name for 30 s, and so does a node's own resolver. */
-#define STALE_NAME_US 90000000u
+constexpr uint64_t STALE_NAME_US = 90'000'000;
 
 static bool s_is_fresh (const gossip_t *self, uint64_t at_us)
 {

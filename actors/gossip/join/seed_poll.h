@@ -42,7 +42,7 @@ bool seed_poll_is_open (const gossip_t *self);
 bool seed_poll_waits (const gossip_t *self, char *why);
 
 /*  Writes the seeds that `belongs` selects by their index, each after a space, as many as fit. */
-#define SEED_POLL_LIST_BYTES (LIMIT_SENTENCE_BYTES / 2)
+constexpr uint64_t SEED_POLL_LIST_BYTES = LIMIT_SENTENCE_BYTES / 2;
 void seed_poll_list (const gossip_t *self, bool (*belongs) (const gossip_t *, size_t), char *list);
 
 #endif

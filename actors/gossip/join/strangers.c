@@ -2,8 +2,8 @@
 #include "strangers.h"
 
 /*  A node that may not found a cluster waits this long for its seeds before it sends an inquiry. */
-#define SEEDS_FIRST_US 500000u
-#define AGAIN_US 500000u /* between two inquiries */
+constexpr uint64_t SEEDS_FIRST_US = 500'000;
+constexpr uint64_t AGAIN_US = 500'000; /* between two inquiries */
 
 static bool s_is_seed (const gossip_t *self, bytes_t endpoint)
 {

@@ -3,8 +3,8 @@
 
 #include "actors/gossip/gossip_state.h"
 
-#define PATIENCE_US 60000000u /* for all members to show their tables */
-#define REMOVAL_US 10000000u  /* likewise, for new ones */
+constexpr uint64_t PATIENCE_US = 60'000'000; /* for all members to show their tables */
+constexpr uint64_t REMOVAL_US = 10'000'000;  /* likewise, for new ones */
 
 static bool s_is (const cluster_state_t *table, uint64_t node, member_state_t state)
 {

@@ -10,10 +10,11 @@
 #include "replication_factor.h"
 #include "voter_change.h"
 
-#define MANY_PARTITIONS 1024u   /* a ring with more is meant for a large cluster */
-#define ARRIVAL_US 1500000u     /* for a further member, while a large cluster is founded */
-#define STATS_US 10000000u      /* for new members to report whether they hold a record */
-#define STATS_MANY_US 60000000u /* likewise, with such a ring */
+#define MANY_PARTITIONS 1024u /* a ring with more is meant for a large cluster */
+/* The wait for a further member, while a large cluster is founded. */
+constexpr uint64_t ARRIVAL_US = 1'500'000;
+constexpr uint64_t STATS_US = 10'000'000; /* for new members to report whether they hold a record */
+constexpr uint64_t STATS_MANY_US = 60'000'000; /* likewise, with such a ring */
 
 /*  Whether the cluster is being founded: no member is known to have restarted, lost a folder or
  *  stored a record. */

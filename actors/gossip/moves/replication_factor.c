@@ -13,7 +13,7 @@
 #include "actors/gossip/upgrade.h"
 #include "voter_change.h"
 
-#define UNSENT_US 5000000u
+constexpr uint64_t UNSENT_US = 5'000'000;
 
 /* ---- the factor ---- */
 

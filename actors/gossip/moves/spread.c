@@ -12,9 +12,9 @@
 #include "actors/gossip/upgrade.h"
 #include "relocation.h"
 
-#define FIRST_TIME 1u    /* It comes before all joins, so the claim is made anew. */
-#define STATS_US 50000u  /* for the members to ask their stores */
-#define HOLD_US 2000000u /* the longest wait for their answers */
+constexpr uint64_t FIRST_TIME = 1;      /* It comes before all joins, so the claim is made anew. */
+constexpr uint64_t STATS_US = 50'000;   /* for the members to ask their stores */
+constexpr uint64_t HOLD_US = 2'000'000; /* the longest wait for their answers */
 
 static uint64_t s_known_time (const gossip_t *self)
 {

@@ -24,14 +24,17 @@
 #include "actors/gossip/gossip_state.h"
 #include "core/ring.h"
 
-#define CALM_US 1000000u     /* after a change of the membership, before slots with data move */
-#define WAVE_US 20000u       /* from the end of a move to the next offer, while clients wait */
-#define OFFER_US 2000000u    /* when an offer without an answer may be repeated */
-#define DECLINED_US 1000000u /* likewise a declined offer */
-#define PROMISE_US 5000000u
-#define HASTE_US 100000u /* between two store_stats of a node that is about to have left, ... */
-#define HASTY_STATS 20u  /* ... so many times after its last slots */
-#define BARE_STATS 3u    /* store_stats in a row without a record, before a leaving node has left */
+/* The wait after a change of the membership, before slots with data move. */
+constexpr uint64_t CALM_US = 1'000'000;
+/* The time from the end of a move to the next offer, while clients wait. */
+constexpr uint64_t WAVE_US = 20'000;
+constexpr uint64_t OFFER_US = 2'000'000;    /* when an offer without an answer may be repeated */
+constexpr uint64_t DECLINED_US = 1'000'000; /* likewise a declined offer */
+constexpr uint64_t PROMISE_US = 5'000'000;
+/* The time between two store_stats of a node that is about to have left, ... */
+constexpr uint64_t HASTE_US = 100'000;
+#define HASTY_STATS 20u /* ... so many times after its last slots */
+#define BARE_STATS 3u   /* store_stats in a row without a record, before a leaving node has left */
 
 void transfers_clear (transfers_t *self)
 {

@@ -21,7 +21,7 @@ typedef struct gossip gossip_t;
  *  move waits for a flush, which serves the whole window. So small slots get a wide one: as many as
  *  have TRANSFERS_WINDOW_BYTES, by the mean size of this node's slots. While clients wait, it is
  *  narrower (backpressure.h). */
-#define TRANSFERS_WINDOW_BYTES (4u * 1024 * 1024)
+constexpr uint64_t TRANSFERS_WINDOW_BYTES = 4 * 1024 * 1024;
 #define TRANSFERS_WINDOW_MIN 8u
 /* A queue is sure to take half its frames, and a slot has two messages in it at most. */
 #define TRANSFERS_WINDOW_MAX (LIMIT_GOSSIP_FRAMES / 4)

@@ -7,8 +7,8 @@
 #include "actors/gossip/gossip_state.h"
 #include "messages/memory.h"
 
-#define SAVE_MS 600000u
-#define TELL_US 60000000u
+constexpr uint64_t SAVE_MS = 600'000;
+constexpr uint64_t TELL_US = 60'000'000;
 
 void last_use_clear (gossip_t *self)
 {

@@ -9,8 +9,9 @@
 #include "actors/gossip/detector/neighbours.h"
 #include "core/secret_change.h"
 
-#define ANSWERED_US 2000000u
-#define PAUSE_MIN_US 20000u /* between two urgent comparisons; the pause grows up to a second */
+constexpr uint64_t ANSWERED_US = 2'000'000;
+/* The time between two urgent comparisons; the pause grows up to a second. */
+constexpr uint64_t PAUSE_MIN_US = 20'000;
 
 enum { STEP_ASK, STEP_ANSWER, STEP_PUSH };
 

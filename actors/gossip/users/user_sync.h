@@ -16,7 +16,7 @@
 #include "core/effects.h"
 #include "core/user_table.h"
 
-#define USER_SYNC_ALONE_US 10000000u
+constexpr uint64_t USER_SYNC_ALONE_US = 10'000'000;
 
 typedef struct gossip gossip_t;
 

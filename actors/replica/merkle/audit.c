@@ -7,7 +7,7 @@
 #include "census.h"
 #include "actors/replica/disk_space.h"
 
-#define PROGRESS_US 10000000u
+constexpr uint64_t PROGRESS_US = 10'000'000;
 
 int audit_begin (replica_t *self)
 {

@@ -9,7 +9,7 @@ enum { BIT_HASH, BIT_COUNTS, BIT_DUE = BIT_COUNTS + DELTA_COUNTS };
 enum { BIT_EMPTIED = BIT_DUE + DUE_KINDS, BITS };
 static_assert (BITS == 13, "other fields need another SUMMARY_FORMAT");
 
-#define NUMBER_BYTES_MAX 10u
+constexpr uint64_t NUMBER_BYTES_MAX = 10;
 
 /*  Seven bits a byte, the lowest first (LEB128). */
 static uint8_t *s_write_number (uint8_t *at, uint64_t number)

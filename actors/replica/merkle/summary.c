@@ -7,27 +7,28 @@
 #include "census.h"
 
 #define SUMMARY_FORMAT 2u
-#define REST_BYTES (256u << 10)       /* so that a small store does not rewrite all the time */
-#define FIRST_SLICE_BYTES (64u << 10) /* of the first rewrite, in one batch */
-#define ROW_BYTES 48                  /* that a row takes beside its deltas */
-#define PADDED_BYTES 448u             /* of a row that later commits fill up */
-#define FULL_BYTES (PADDED_BYTES - 48u)
-#define SPLIT_BYTES 800u /* with the deltas of 8 more writes, a row fits into a leaf of 4 KB */
-#define TRIMMED_MAX 4u   /* rows for each new one, if many are obsolete */
+constexpr uint64_t REST_BYTES = 256 << 10; /* so that a small store does not rewrite all the time */
+constexpr uint64_t FIRST_SLICE_BYTES = 64 << 10; /* of the first rewrite, in one batch */
+constexpr int64_t ROW_BYTES = 48;                /* that a row takes beside its deltas */
+constexpr uint64_t PADDED_BYTES = 448;           /* of a row that later commits fill up */
+constexpr uint64_t FULL_BYTES = PADDED_BYTES - 48;
+/* With the deltas of 8 more writes, a row of this size fits into a leaf of 4 KB. */
+constexpr uint64_t SPLIT_BYTES = 800;
+#define TRIMMED_MAX 4u /* rows for each new one, if many are obsolete */
 
-#define PREFIX_BYTES (sizeof STORE_SUMMARY_PREFIX - 1)
-#define NUMBER_BYTES 6u
-#define KEY_BYTES (PREFIX_BYTES + NUMBER_BYTES)
+constexpr uint64_t PREFIX_BYTES = sizeof STORE_SUMMARY_PREFIX - 1;
+constexpr uint64_t NUMBER_BYTES = 6;
+constexpr uint64_t KEY_BYTES = PREFIX_BYTES + NUMBER_BYTES;
 #define HEAD 0u /* the number of that row */
 enum { AT_PARTITIONS = 1, AT_FIRST = 5, AT_MEMBERS = AT_FIRST + NUMBER_BYTES };
-#define HEAD_BYTES (AT_MEMBERS + 8u)
+constexpr uint64_t HEAD_BYTES = AT_MEMBERS + 8;
 
 /*  In folders of all releases, each row of STORE_MEMBERS decodes as a member. So a row is an empty
  *  member, and its content is one more field: a bin, whose size ends these bytes. */
 static const uint8_t s_wrapper[] = {0xdc, 0, 19, 0,    0xa1, '-',  0xa0, 0xa0, 0xa0, 0xa0,
                                     0,    0, 0,  0,    0,    0xc4, 0,    0xc2, 0,    0,
                                     0x90, 0, 0,  0xc6, 0,    0,    0,    0};
-#define SIZE_BYTES 4u
+constexpr uint64_t SIZE_BYTES = 4;
 
 /* ---- rows ---- */
 

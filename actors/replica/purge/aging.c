@@ -6,11 +6,11 @@
 #include "messages/memory.h"
 #include "core/capabilities.h"
 
-#define WAIT_US (LIMIT_PURGE_WAIT_MS * 1000ull)
+constexpr uint64_t WAIT_US = LIMIT_PURGE_WAIT_MS * 1'000;
 /*  A clock may drift this far to either side, and an age still proves the wait. */
-#define DRIFT_MS ((LIMIT_PURGE_AGE_MS - LIMIT_PURGE_WAIT_MS) / 2)
+constexpr uint64_t DRIFT_MS = (LIMIT_PURGE_AGE_MS - LIMIT_PURGE_WAIT_MS) / 2;
 #define MOVED_COUNT (1u << 18) /* Keys with the same low bits of their hashes wait together. */
-#define SET_MS (DUE_SET * 1000ull)
+constexpr uint64_t SET_MS = DUE_SET * 1'000ull;
 
 void aging_follow (replica_t *self)
 {

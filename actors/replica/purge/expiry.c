@@ -5,8 +5,8 @@
 #include "core/wall_clocks.h"
 #include "actors/replica/reads.h"
 
-#define LOOK_US 1000000u /* between two searches for partitions with ended values */
-#define ENDED_COUNT 32u  /* records that a slice changes */
+constexpr uint64_t LOOK_US = 1'000'000; /* between two searches for partitions with ended values */
+#define ENDED_COUNT 32u                 /* records that a slice changes */
 
 typedef struct {
     replica_t *replica;

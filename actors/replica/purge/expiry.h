@@ -13,7 +13,7 @@
 
 #include "actors/replica/replica_state.h"
 
-#define EXPIRY_PERIOD_MS 60000u
+constexpr uint64_t EXPIRY_PERIOD_MS = 60'000;
 
 /*  Returns the time up to which expired keys may be removed: one period before the slowest clock. A
  *  purge removes them (purge.h), because an owner may have missed a renewal. */

@@ -5,15 +5,17 @@
 #include "expiry.h"
 #include "messages/purge_cause.h"
 
-#define SECOND_US 1000000ull
-#define SOON_US (15 * SECOND_US)    /* between two passes, while purges are blocked or overdue */
-#define SELDOM_US (300 * SECOND_US) /* otherwise */
-#define LEAF_REST_US 200u           /* and so much longer for each leaf that a pass has read */
-#define SLICE_COUNT 256u            /* leaves and records that a slice reads */
-#define LEAF_COUNT 8192u            /* records that are read of one leaf */
-#define SAMPLE_US (300 * SECOND_US) /* between two samples of the files' size */
-#define GROWTH_US (60 * SECOND_US)  /* A shorter time says too little about their growth. */
-#define FORECAST_S (30 * 86400.0)   /* A disk that lasts longer is not reported. */
+constexpr uint64_t SECOND_US = 1'000'000;
+/* The time between two passes, while purges are blocked or overdue. */
+constexpr uint64_t SOON_US = 15 * SECOND_US;
+constexpr uint64_t SELDOM_US = 300 * SECOND_US; /* otherwise */
+constexpr uint64_t LEAF_REST_US = 200; /* and so much longer for each leaf that a pass has read */
+#define SLICE_COUNT 256u               /* leaves and records that a slice reads */
+#define LEAF_COUNT 8192u               /* records that are read of one leaf */
+constexpr uint64_t SAMPLE_US = 300 * SECOND_US; /* between two samples of the files' size */
+/* A shorter time says too little about their growth. */
+constexpr uint64_t GROWTH_US = 60 * SECOND_US;
+constexpr double FORECAST_S = 30 * 86400.0; /* A disk that lasts longer is not reported. */
 
 static const due_kind_t KINDS[] = {DUE_ENDS, DUE_KEYS, DUE_AGED};
 #define KINDS_COUNT (sizeof KINDS / sizeof *KINDS)

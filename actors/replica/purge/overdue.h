@@ -14,8 +14,10 @@
 
 #include "actors/replica/replica_state.h"
 
-#define OVERDUE_TOLERATED_S 600u /* Half of it is for clocks that differ within LIMIT_CLOCK_MS. */
-#define OVERDUE_STALLED_S 300u   /* So long without progress, a wait is reported without a block. */
+/* Half of it is for clocks that differ within LIMIT_CLOCK_MS. */
+constexpr uint64_t OVERDUE_TOLERATED_S = 600;
+/* So long without progress, a wait is reported without a block. */
+constexpr uint64_t OVERDUE_STALLED_S = 300;
 
 /*  Fills in the fields `purge_*` and `disk_lasts`, by the last pass. It may begin the next one. */
 void overdue_report (replica_t *self, uint64_t wall_ms, store_stats_reply_t *stats);

@@ -5,9 +5,9 @@
 
 #include "messages/memory.h"
 
-#define DOTS_MAX (1u << 20)  /* in memory, of all keys: 16 MB */
-#define KEPT_US 3600000000u  /* a client's context is seldom older */
-#define SETTLED_US 40000000u /* by then every owner has dropped them, or will not */
+#define DOTS_MAX (1u << 20)                 /* in memory, of all keys: 16 MB */
+constexpr uint64_t KEPT_US = 3'600'000'000; /* a client's context is seldom older */
+constexpr uint64_t SETTLED_US = 40'000'000; /* by then every owner has dropped them, or will not */
 
 static entries_t *s_bucket (entries_t **table, place_t place)
 {

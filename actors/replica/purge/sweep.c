@@ -6,8 +6,9 @@
 
 #include "messages/memory.h"
 
-#define LOOKED_COUNT 256u      /* records that a slice looks at: about a millisecond */
-#define FOUND_BYTES (1u << 18) /* of the states that it hands on, unless it is a single one */
+#define LOOKED_COUNT 256u /* records that a slice looks at: about a millisecond */
+/* The bytes of the states that it hands on, unless it is a single one. */
+constexpr uint64_t FOUND_BYTES = 1 << 18;
 
 typedef struct {
     place_t place; /* The record's place, whose key is owned. */

@@ -15,7 +15,7 @@
 
 #include "actors/replica/replica_state.h"
 
-#define TOMBSTONES_STEP_BYTES 512u /* of log, for the step of one key */
+constexpr uint64_t TOMBSTONES_STEP_BYTES = 512; /* of log, for the step of one key */
 
 /*  Answers a purge. STORE_OK; or, without an answer, STORE_FAILED or STORE_COLD. After STORE_COLD
  *  no record has changed. */

@@ -9,9 +9,10 @@
 #include "actors/replica/reads.h"
 #include "actors/replica/replica_state.h"
 
-#define AGAIN_US 500000u   /* a forward without an answer is sent again */
-#define REFUSED_US 100000u /* likewise after a refusal: the next owner lacks the row */
-#define LINK_MAX_US 4000000u
+constexpr uint64_t AGAIN_US = 500'000; /* a forward without an answer is sent again */
+/* Likewise after a refusal: the next owner lacks the row. */
+constexpr uint64_t REFUSED_US = 100'000;
+constexpr uint64_t LINK_MAX_US = 4'000'000;
 
 /* ---- the table ---- */
 

@@ -11,8 +11,8 @@
 
 #define SPARED_COUNT 4u /* If a field has this many versions, a put replaces all equal ones. */
 #define NEAR_PERCENT 80u
-#define WARNING_US 60000000u /* between two warnings */
-#define SHOWN_CHARS 120u     /* of a key's name */
+constexpr uint64_t WARNING_US = 60'000'000; /* between two warnings */
+#define SHOWN_CHARS 120u                    /* of a key's name */
 
 /*  Returns the number of siblings of the first field that a put grows beyond `limit`, or 0. */
 static size_t s_crowd (size_t limit, const object_t *before, const object_t *after,

@@ -6,9 +6,9 @@
 
 /*  A state gains from the comparison by its number of siblings, and not by their size. It counts as
  *  large if it would be with so many bytes in each. */
-#define NOMINAL_BYTES 48u
+constexpr uint64_t NOMINAL_BYTES = 48;
 /*  Up to this size a state passes object_fits, whatever its siblings are. */
-#define FITTING_BYTES (LIMIT_STATE_BYTES / 16)
+constexpr uint64_t FITTING_BYTES = LIMIT_STATE_BYTES / 16;
 
 static bool s_have_same_ballots (const object_t *a, const object_t *b)
 {

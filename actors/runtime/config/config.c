@@ -23,7 +23,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#define UNKNOWN_BYTES 64u
+constexpr uint64_t UNKNOWN_BYTES = 64;
 
 /*  Where a row is given, and whether its value is valid. */
 typedef struct {
@@ -66,7 +66,7 @@ static config_place_t s_line (unsigned line)
 }
 
 /*  "section/name" of a row, into a text of SUBJECT_BYTES. */
-#define SUBJECT_BYTES 32u
+constexpr uint64_t SUBJECT_BYTES = 32;
 static const char *s_subject (size_t row, char *subject)
 {
     snprintf (subject, SUBJECT_BYTES, "%s/%s", config_table_row (row)->section,

@@ -37,7 +37,7 @@ void config_errors_print (config_errors_t *self, const char *file, buffer_t *buf
 /*  Makes a text of the user printable, and returns `out`, which has CONFIG_ERRORS_QUOTE_BYTES.
  *  Control bytes, and bytes that are not UTF-8, become \xNN. The text is cut after some 60
  *  bytes, and a secret or token in it is hidden. */
-#define CONFIG_ERRORS_QUOTE_BYTES 80u
+constexpr uint64_t CONFIG_ERRORS_QUOTE_BYTES = 80;
 char *config_errors_quote (const char *text, char *out);
 
 /*  The length in bytes of the UTF-8 character that begins a text; 0 if none does. */

@@ -8,13 +8,14 @@
 
 #include <assert.h>
 #include <fnmatch.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #define DIGITS "0123456789"
-#define SIZE_BYTES 24u /* "18446744073709551615" and a unit */
+constexpr uint64_t SIZE_BYTES = 24; /* "18446744073709551615" and a unit */
 
 /*  The reason why a value is refused, printed after the quoted value. NULL: it is accepted. */
 typedef const char *wrong_t;
@@ -53,7 +54,7 @@ static char *s_right (const config_table_row_t *row, char *right)
     char min[SIZE_BYTES], max[SIZE_BYTES];
     switch (row->kind) {
     case VALUE_TEXT:
-        snprintf (right, LIMIT_SENTENCE_BYTES, "a name of at most %u bytes in UTF-8",
+        snprintf (right, LIMIT_SENTENCE_BYTES, "a name of at most %" PRIu64 " bytes in UTF-8",
                   LIMIT_NAME_BYTES);
         break;
     case VALUE_PATH:

@@ -25,7 +25,7 @@
 #include "actors/runtime/net/socket.h"
 
 #define DESCRIPTORS_MIN 160u /* of a node without peers and clients */
-#define LOOK_CACHE_BYTES (1u << 20)
+constexpr uint64_t LOOK_CACHE_BYTES = 1 << 20;
 #define DESCRIPTORS_CURVE 16u /* and so many more with CURVE */
 
 int preflight_descriptors (const config_t *config, char *why)

@@ -14,7 +14,7 @@
 #define SHARD_PORTS 4u
 #define BLOCK_SHARDS 12u
 #define BLOCK_PORTS 100u
-#define CACHE_MIN_BYTES (1u << 20) /* as of store/cache */
+constexpr uint64_t CACHE_MIN_BYTES = 1 << 20; /* as of store/cache */
 #define SOCKETS_COUNT 5u
 
 uint64_t shard_config_set (const config_t *node)

@@ -10,7 +10,7 @@
 #include "store/salvage/members_file.h"
 #include "store/identity_row.h"
 
-#define FILE_BYTES_MAX (16u << 20) /* of LIMIT_MEMBERS_COUNT rows, and more */
+constexpr uint64_t FILE_BYTES_MAX = 16 << 20; /* of LIMIT_MEMBERS_COUNT rows, and more */
 
 /* ---- from the store ---- */
 

@@ -4,9 +4,10 @@
 #include "messages/request.h"
 #include "actors/runtime/system/host.h"
 
-#define SILENT_US 2000000u /* clients wait so long for the node, as they do at any start */
-#define LINE_US 5000000u
-#define LOOK_US 20000u
+/* Clients wait so long for the node, as they do at any start. */
+constexpr uint64_t SILENT_US = 2'000'000;
+constexpr uint64_t LINE_US = 5'000'000;
+constexpr uint64_t LOOK_US = 20'000;
 #define ANSWERS_COUNT 256u /* at one look */
 
 static void s_refuse (recovery_report_t *self, const event_t *event, const char *text)

@@ -7,7 +7,7 @@
 #include "store/folder.h"
 
 #define BOOT_FILE "boot"
-#define WORD_BYTES 64
+constexpr uint64_t WORD_BYTES = 64;
 
 /*  The file's one line: the machine's boot id, and the durability of the process. */
 typedef struct {

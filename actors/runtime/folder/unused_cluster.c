@@ -14,7 +14,7 @@
 #include "store/bdb/bdb.h"
 #include "store/folder.h"
 
-#define CACHE_BYTES (1u << 20)
+constexpr uint64_t CACHE_BYTES = 1 << 20;
 
 static bool s_is_unused (store_t *store, const load_rows_reply_t *rows)
 {

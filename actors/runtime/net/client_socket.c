@@ -11,10 +11,10 @@
 #include "zap.h"
 
 /*  The time that closing waits for queued replies, so that clients get their acknowledgements. */
-#define LINGER_MS 1000
+constexpr uint64_t LINGER_MS = 1'000;
 
-#define NUMBER_BYTES 4u /* the request number of ZMQ_REQ_CORRELATE */
-#define IDENTITY_BYTES 255u
+constexpr uint64_t NUMBER_BYTES = 4; /* the request number of ZMQ_REQ_CORRELATE */
+constexpr uint64_t IDENTITY_BYTES = 255;
 #define SPARE_FLAG 0x80u  /* in the first byte of an address on the spare port */
 #define BUNDLE_FLAG 0x40u /* likewise, if the request came in a bundle */
 #define BUNDLES_COUNT 32u /* clients whose replies are collected at a time */

@@ -14,17 +14,17 @@
 #include "store/file_limit.h"
 #include "failed_handshakes.h"
 
-#define RESERVE 24u       /* for the store's files, and sockets within the node */
-#define RESERVE_SHARE 8u  /* plus an eighth of all, for connections to peers */
-#define RESERVE_MAX 1000u /* the maximum of that eighth */
-#define QUEUE_SHARE 32u   /* the listen backlog is a thirty-second of all descriptors */
-#define QUEUE_MIN 8u      /* its minimum */
-#define QUEUE_MAX 100u    /* its maximum, ZeroMQ's default */
-#define HELD_MORE 8u      /* descriptors held beyond the backlog */
-#define RETRY_MS 100      /* between two checks of a shut socket */
-#define NOTICES_MAX 1000u /* read at a time */
-#define PROBES_MAX 256u   /* descriptors that one system call tests */
-#define TTL_MAX 255       /* of a packet */
+#define RESERVE 24u           /* for the store's files, and sockets within the node */
+#define RESERVE_SHARE 8u      /* plus an eighth of all, for connections to peers */
+#define RESERVE_MAX 1000u     /* the maximum of that eighth */
+#define QUEUE_SHARE 32u       /* the listen backlog is a thirty-second of all descriptors */
+#define QUEUE_MIN 8u          /* its minimum */
+#define QUEUE_MAX 100u        /* its maximum, ZeroMQ's default */
+#define HELD_MORE 8u          /* descriptors held beyond the backlog */
+constexpr int RETRY_MS = 100; /* between two checks of a shut socket */
+#define NOTICES_MAX 1000u     /* read at a time */
+#define PROBES_MAX 256u       /* descriptors that one system call tests */
+#define TTL_MAX 255           /* of a packet */
 
 struct connection_limit {
     void *socket;                       /* the caller's */

@@ -8,11 +8,11 @@
 #include "messages/memory.h"
 #include "store/folder.h"
 
-#define MARK_IDLE_S 59 /* The mark is a keepalive time that no other socket has. */
+constexpr int MARK_IDLE_S = 59; /* The mark is a keepalive time that no other socket has. */
 #define TIMEOUTS_COUNT 4
-#define SLOW_US 500000u /* a round trip that shows a queue */
-#define RECENT_MS 3000u
-#define QUIET_US 2500000u /* less than TIMEOUTS_COUNT time-outs take */
+constexpr uint64_t SLOW_US = 500'000; /* a round trip that shows a queue */
+constexpr uint64_t RECENT_MS = 3'000;
+constexpr uint64_t QUIET_US = 2'500'000; /* less than TIMEOUTS_COUNT time-outs take */
 #define TABLE_FIELD "\nFDSize:"
 
 typedef struct {

@@ -16,7 +16,7 @@
 
 #include "core/effects.h"
 
-#define DROP_COUNTERS_QUIET_US 10000000u
+constexpr uint64_t DROP_COUNTERS_QUIET_US = 10'000'000;
 
 /*  DROP (NAME, the words that follow 1 in the log, those that follow a larger number) */
 #define DROP_COUNTERS(DROP)                                                                        \

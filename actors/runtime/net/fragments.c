@@ -11,8 +11,8 @@
 #define AT_NUMBER 1u
 #define AT_OFFSET 9u
 #define AT_TOTAL 17u
-#define TIMEOUT_US 10000000u /* from one fragment to the next */
-#define PARTIALS_MAX 256u    /* frames that are not whole yet */
+constexpr uint64_t TIMEOUT_US = 10'000'000; /* from one fragment to the next */
+#define PARTIALS_MAX 256u                   /* frames that are not whole yet */
 
 /* ---- the sender ---- */
 

@@ -13,7 +13,7 @@
 
 #include "send_window.h"
 
-#define FRAGMENTS_HEAD_BYTES 25u
+constexpr uint64_t FRAGMENTS_HEAD_BYTES = 25;
 
 /*  Sends a frame to a connection. If `route` is empty, `handle` is a DEALER, else a ROUTER, which
  *  must be `mandatory`. A frame of more than `fragment_bytes` is cut, and `number` tells it from

@@ -133,7 +133,7 @@ static void s_batch_free (void *data, void *hint)
 
 /* ---- inbox ---- */
 
-#define USUAL_MESSAGE_BYTES 320u
+constexpr uint64_t USUAL_MESSAGE_BYTES = 320;
 
 struct inbox {
     void *socket;

@@ -12,7 +12,7 @@
 #include "actors/runtime/system/log.h"
 
 /*  The name of a node's inproc endpoints, which no other node of the process has. */
-#define PREFIX_BYTES 32
+constexpr uint64_t PREFIX_BYTES = 32;
 typedef struct {
     char text[PREFIX_BYTES];
 } prefix_t;

@@ -14,18 +14,22 @@
 static_assert (LIMIT_IDLE_REQUESTS_US > LIMIT_TIMEOUT_MS * 1000,
                "no connection closes while a request waits for its answer");
 
-#define RECONNECT_MS 100
-#define RECONNECT_MS_MAX 1000
-#define CONNECT_MS 2000           /* the kernel would try a machine without power for two minutes */
-#define WAIT_US 1000000u          /* for the first connection */
-#define WAIT_BYTES (1024u * 1024) /* of the one frame that waits by default */
-#define IDLE_US 60000000u
-#define LOOK_US 5000u               /* until a name without an address is looked up again */
-#define LOOK_US_MAX 1000000u        /* that pause doubles each time, up to this */
-#define FOLLOW_US 10000000u         /* between two checks whether a name's address has changed */
-#define REST_US 1000000u            /* the pause after all keys have failed */
-#define RENEW_US 5000000u           /* a socket without a connection is replaced after this time */
-#define ADDRESS_TIMEOUT_US 1000000u /* RENEW_US of the first pass over several addresses */
+constexpr uint64_t RECONNECT_MS = 100;
+constexpr uint64_t RECONNECT_MS_MAX = 1'000;
+/* The kernel would try a machine without power for two minutes. */
+constexpr uint64_t CONNECT_MS = 2'000;
+constexpr uint64_t WAIT_US = 1'000'000;      /* for the first connection */
+constexpr uint64_t WAIT_BYTES = 1024 * 1024; /* of the one frame that waits by default */
+constexpr uint64_t IDLE_US = 60'000'000;
+constexpr uint64_t LOOK_US = 5'000;         /* until a name without an address is looked up again */
+constexpr uint64_t LOOK_US_MAX = 1'000'000; /* that pause doubles each time, up to this */
+/* The time between two checks whether a name's address has changed. */
+constexpr uint64_t FOLLOW_US = 10'000'000;
+constexpr uint64_t REST_US = 1'000'000; /* the pause after all keys have failed */
+/* A socket without a connection is replaced after this time. */
+constexpr uint64_t RENEW_US = 5'000'000;
+/* RENEW_US of the first pass over several addresses */
+constexpr uint64_t ADDRESS_TIMEOUT_US = 1'000'000;
 #define TRIED_EVENTS                                                        \
     (ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | \
      ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH)

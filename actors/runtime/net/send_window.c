@@ -9,9 +9,10 @@
 #include "actors/runtime/system/tsan.h"
 #include "socket.h"
 
-#define SHARE 4u            /* one connection may hold a fourth of what is free */
-#define SMALL_SHARE 4u      /* a small frame has a fourth more room */
-#define OVERHEAD_BYTES 256u /* what ZeroMQ, the parcel and malloc need beside a frame's bytes */
+#define SHARE 4u       /* one connection may hold a fourth of what is free */
+#define SMALL_SHARE 4u /* a small frame has a fourth more room */
+/* What ZeroMQ, the parcel and malloc need beside a frame's bytes. */
+constexpr uint64_t OVERHEAD_BYTES = 256;
 
 struct send_window {
     send_window_t *whole; /* NULL: this is one */

@@ -12,10 +12,10 @@
 #include "actors/runtime/system/host.h"
 
 /*  The connection to a silent peer, such as a machine without power, is closed after this time. */
-#define DEAD_PEER_MS 20000 /* the longest request: a busy client keeps its replies */
-#define IDLE_PROBE_S 60
+constexpr uint64_t DEAD_PEER_MS = 20'000; /* the longest request: a busy client keeps its replies */
+constexpr uint64_t IDLE_PROBE_S = 60;
 #define FRAMES_MIN 2u /* one is worked on while the next one comes */
-#define REBIND_MS 5000
+constexpr int REBIND_MS = 5'000;
 
 const curve_t *socket_new_keys (const keyring_t *keyring)
 {

@@ -67,7 +67,7 @@ int socket_bind (void *self, listen_t listen, char *why);
 void socket_expect (void *self, const curve_t *curve, const void *key, size_t size);
 
 /*  Sets a routing id that nobody can guess. Call it before the socket connects. */
-#define SOCKET_ID_BYTES 16u
+constexpr uint64_t SOCKET_ID_BYTES = 16;
 void socket_draw_id (void *self);
 
 /*  A socket that gets libzmq's notices of these events at `self`; before it binds or connects. */

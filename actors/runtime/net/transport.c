@@ -53,8 +53,8 @@ struct transport {
 /*  The bounds of what an actor exchanges with other nodes. */
 
 /*  Sent messages leave room for CURVE's overhead within the limits. */
-#define GOSSIP_BYTES (LIMIT_GOSSIP_FRAME_BYTES - LIMIT_SEAL_BYTES)
-#define FRAGMENT_BYTES (LIMIT_FRAGMENT_BYTES - LIMIT_SEAL_BYTES)
+constexpr uint64_t GOSSIP_BYTES = LIMIT_GOSSIP_FRAME_BYTES - LIMIT_SEAL_BYTES;
+constexpr uint64_t FRAGMENT_BYTES = LIMIT_FRAGMENT_BYTES - LIMIT_SEAL_BYTES;
 
 /*  Gossip accepts frames from non-members, so its frames are small. */
 static uint64_t s_frame_bytes (role_id_t role)

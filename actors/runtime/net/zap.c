@@ -15,11 +15,10 @@
  *  succeeds once its certificate is added. After 400 it would never try again, and after 300 the
  *  connection hangs for half a minute. */
 #define REFUSED "refused"
-#define DENIED "400"       /* for an unknown token, so that its client stops trying */
-#define QUIET_US 10000000u /* between two lines of a kind */
-#define HOLD_US                                                                                   \
-    /* If a connection closed before its address was read, the line waits so long for a retry. */ \
-    2000000u
+#define DENIED "400" /* for an unknown token, so that its client stops trying */
+constexpr uint64_t QUIET_US = 10'000'000; /* between two lines of a kind */
+/* If a connection closed before its address was read, the line waits so long for a retry. */
+constexpr uint64_t HOLD_US = 2'000'000;
 
 /*  The refusals of one kind that are not logged yet. */
 typedef struct {

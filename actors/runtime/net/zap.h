@@ -43,7 +43,7 @@ zap_kind_t zap_kind (const char *setting);
 
 /*  A refused connection. failed_handshakes.c sends it to a PULL socket in the same context. */
 #define ZAP_REFUSED "inproc://refused"
-#define ZAP_ADDRESS_BYTES 46u
+constexpr uint64_t ZAP_ADDRESS_BYTES = 46;
 typedef struct {
     char setting[32];
     char address[ZAP_ADDRESS_BYTES]; /* empty: the connection was closed before it could be read */

@@ -15,8 +15,8 @@
 #include "messages/escape.h"
 #include "messages/secret_text.h"
 
-#define PATIENCE_MS 1000
-#define PRINT_MS 250 /* the wait of log_print, which is called only a few times */
+constexpr uint64_t PATIENCE_MS = 1'000;
+constexpr uint64_t PRINT_MS = 250; /* the wait of log_print, which is called only a few times */
 
 /*  Writes the text, or returns false if `fd` has no room within `wait_ms`. It polls first, because
  *  O_NONBLOCK would also change the descriptor for other processes. */

@@ -14,8 +14,8 @@
 
 /*  A node is under load if so many requests wait behind another one within the window. */
 #define SCHEDULING_QUEUED_COUNT 64u
-#define SCHEDULING_WINDOW_US 50000u
-#define SCHEDULING_HOLD_US 1000000u /* SCHED_BATCH stays so long after the load */
+constexpr uint64_t SCHEDULING_WINDOW_US = 50'000;
+constexpr uint64_t SCHEDULING_HOLD_US = 1'000'000; /* SCHED_BATCH stays so long after the load */
 
 typedef enum { SCHEDULING_NORMAL, SCHEDULING_BATCH, SCHEDULING_AUTO } scheduling_mode_t;
 

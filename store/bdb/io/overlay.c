@@ -23,11 +23,11 @@
 
 #define FILE_MODE 0600
 #define BELOW ".below" /* beside each database: a link to the original */
-#define HEAD_BYTES (64u * 1024)
-#define PIECE_BYTES (1u << 20)
-#define BLOCK_BYTES 4096
+constexpr int64_t HEAD_BYTES = 64 * 1024;
+constexpr int64_t PIECE_BYTES = 1 << 20;
+constexpr int64_t BLOCK_BYTES = 4096;
 #define SHADOW "cartwheel-look." /* prefix of a shadow's name */
-#define YOUNG_S 60               /* the owner of a younger shadow may not have locked it yet */
+constexpr uint64_t YOUNG_S = 60; /* the owner of a younger shadow may not have locked it yet */
 
 static bool s_ends (const char *name, const char *end)
 {

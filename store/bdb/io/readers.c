@@ -21,13 +21,14 @@
 #include "store/bdb/pages/page.h"
 
 #define THREADS_MAX 64u /* a disk's queue holds more, so the start of a read does not wait */
-#define STACK_BYTES (256u << 10)
-#define NOTED_MAX 1024u  /* pages of a job */
-#define NARROW_PAGES 4u  /* a job with more is a scan's */
-#define WIDE_JOBS 4u     /* that run at once; half as many if the disk has a queue */
-#define WINDOW_US 20000u /* if a window takes longer, the disk has a queue: the next one is half */
+constexpr uint64_t STACK_BYTES = 256 << 10;
+#define NOTED_MAX 1024u /* pages of a job */
+#define NARROW_PAGES 4u /* a job with more is a scan's */
+#define WIDE_JOBS 4u    /* that run at once; half as many if the disk has a queue */
+/* If a window takes longer, the disk has a queue: the next one is half. */
+constexpr uint64_t WINDOW_US = 20'000;
 #define RECENT_PAGES_COUNT 8192u
-#define RECENT_US 500000u /* the kernel probably keeps a page for so long */
+constexpr uint64_t RECENT_US = 500'000; /* the kernel probably keeps a page for so long */
 /*  The share of missing pages is a moving mean over about 16. Above the first threshold, a look
  *  before each question costs less than the reads that it spares this thread. Without looks, a page
  *  in memory may go to a reader, so that must be rare. The odd period meets leaves and cells

@@ -19,22 +19,22 @@
 
 #define SLICE_PAGES 32u
 #define SLICE_PAGES_MAX 4096u
-#define PAUSE_US_MIN 1000u
-#define PAUSE_US_MAX 50000u
+constexpr uint64_t PAUSE_US_MIN = 1'000;
+constexpr uint64_t PAUSE_US_MAX = 50'000;
 #define SPREAD_PERCENT 70u /* of the time since the last checkpoint began */
 /* Purges ask for a checkpoint after 20 s, and need its end within 20 s more (aging.h). */
-#define SPREAD_US_MAX 14000000u
+constexpr uint64_t SPREAD_US_MAX = 14'000'000;
 
 /* After a slower flush, much new log may be waiting, so the flush is repeated. */
-#define QUICK_US 5000u
+constexpr uint64_t QUICK_US = 5'000;
 #define FLUSHES_MAX 4u
 
 /* With `log_bytes` of log too much, the writer waits so long for each step: it puts 5 MB/s. */
-#define STALL_STEP_BYTES (256u << 10)
-#define STALL_STEP_US 50000u
-#define STALL_US_MAX 100000u
+constexpr uint64_t STALL_STEP_BYTES = 256 << 10;
+constexpr uint64_t STALL_STEP_US = 50'000;
+constexpr uint64_t STALL_US_MAX = 100'000;
 #define STALL_LOGS 2u /* times `log_bytes`: a stall begins */
-#define ATTENDED_US 2000000u
+constexpr uint64_t ATTENDED_US = 2'000'000;
 
 /*  This thread's running checkpoint. `pause_us` distinguishes the pauses between slices from
  *  Berkeley DB's other pauses, in which it holds locks. */

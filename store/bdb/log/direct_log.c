@@ -16,8 +16,8 @@
 #include "messages/memory.h"
 #include "store/bdb/errors/io_error.h"
 
-#define BLOCK_BYTES LOG_AHEAD_BLOCK_BYTES
-#define KEPT_BYTES ((size_t) 1 << 20) /* of a buffer; a larger one is freed after its write */
+constexpr int64_t BLOCK_BYTES = LOG_AHEAD_BLOCK_BYTES;
+constexpr uint64_t KEPT_BYTES = 1 << 20; /* of a buffer; a larger one is freed after its write */
 
 /*  Memory that is aligned for O_DIRECT. */
 typedef struct {

@@ -14,7 +14,7 @@
 #include "messages/limits.h"
 
 /* Of one write. A larger one can get a large folio, which each small flush would write whole. */
-#define BLOCK_BYTES LOG_AHEAD_BLOCK_BYTES
+constexpr int64_t BLOCK_BYTES = LOG_AHEAD_BLOCK_BYTES;
 
 static_assert (LOG_FILES_BYTES % LOG_AHEAD_BYTES == 0, "no stretch passes the end of a file");
 

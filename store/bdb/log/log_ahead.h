@@ -10,12 +10,13 @@
 #define CARTWHEEL_LOG_AHEAD_H
 
 #include <db.h>
+#include <stdint.h>
 #include <sys/types.h>
 
-#define LOG_AHEAD_BYTES ((off_t) 512 * 1024) /* of a stretch */
-#define LOG_AHEAD_BLOCK_BYTES 4096
+constexpr int64_t LOG_AHEAD_BYTES = (off_t) 512 * 1024; /* of a stretch */
+constexpr uint64_t LOG_AHEAD_BLOCK_BYTES = 4096;
 /*  A larger write gains little from zeros, and would reach the disk twice. */
-#define LOG_AHEAD_WRITE_MAX_BYTES ((size_t) 64 * 1024)
+constexpr uint64_t LOG_AHEAD_WRITE_MAX_BYTES = 64 * 1024;
 
 /*  Returns true if a write of `size` bytes that ends at `end` has entered a new stretch. */
 bool log_ahead_is_due (off_t end, size_t size);

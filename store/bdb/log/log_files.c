@@ -21,17 +21,17 @@
 
 /* A file is nearly full if a few more flushes would fill it, within these bounds. */
 #define ROLL_FLUSHES 5u
-#define ROLL_BYTES_MIN (64u * 1024)
-#define ROLL_BYTES_MAX (2048u * 1024)
+constexpr uint64_t ROLL_BYTES_MIN = 64 * 1024;
+constexpr uint64_t ROLL_BYTES_MAX = 2048 * 1024;
 
 /* A flush that took less found an idle disk. */
-#define IDLE_US 5000u
+constexpr uint64_t IDLE_US = 5'000;
 
 /* The size of a padding record, which recovery skips; Berkeley DB allows 2047. */
-#define NOTE_BYTES 2000
+constexpr uint64_t NOTE_BYTES = 2'000;
 
-#define PIECE_BYTES (1024 * 1024)
-#define PIECE_PAUSE_NS 5000000
+constexpr int64_t PIECE_BYTES = 1024 * 1024;
+constexpr int64_t PIECE_PAUSE_NS = 5'000'000;
 
 #define PREFIX "log."
 

@@ -12,7 +12,7 @@
 
 #include "control_file.h"
 
-#define LOG_FILES_BYTES (32u * 1024 * 1024)
+constexpr uint64_t LOG_FILES_BYTES = 32 * 1024 * 1024;
 
 typedef struct {
     char text[16];

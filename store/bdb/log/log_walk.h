@@ -7,7 +7,7 @@
 
 #include "control_file.h"
 
-#define LOG_WALK_HEAD_BYTES 128u /* of a record: all numbers of pages are in them */
+constexpr uint64_t LOG_WALK_HEAD_BYTES = 128; /* of a record: all numbers of pages are in them */
 
 /*  `head` is the beginning of a record of `size` bytes, filled up with zeros. Returns false to end
  *  the walk. */

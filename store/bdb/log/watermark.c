@@ -18,9 +18,10 @@
 #include "messages/memory.h"
 
 #define NOTE_TAG "CWend "
-#define TAG_BYTES (sizeof NOTE_TAG - 1)
-#define NOTE_BYTES (TAG_BYTES + 16 + 1 + 16) /* the position and its checksum, in hexadecimal */
-#define PIECE_BYTES (256u << 10)             /* of a search for notes */
+constexpr uint64_t TAG_BYTES = sizeof NOTE_TAG - 1;
+/* The position and its checksum, in hexadecimal. */
+constexpr uint64_t NOTE_BYTES = TAG_BYTES + 16 + 1 + 16;
+constexpr uint64_t PIECE_BYTES = 256 << 10; /* of a search for notes */
 
 typedef struct {
     char text[NOTE_BYTES + 1];

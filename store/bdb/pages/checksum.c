@@ -11,7 +11,7 @@
 #define BASE_8 (BASE_4 * BASE_4)
 #define BASE_16 (BASE_8 * BASE_8)
 
-#define EVEN_BYTES UINT64_C (0x00ff00ff00ff00ff)
+constexpr uint64_t EVEN_BYTES = 0x00ff00ff00ff00ff;
 #define EVEN_PAIRS UINT64_C (0x0000ffff0000ffff)
 
 /* ThreadSanitizer does not see the latches with which Berkeley DB guards the data. */

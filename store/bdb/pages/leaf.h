@@ -6,12 +6,14 @@
 #define CARTWHEEL_LEAF_H
 
 #include <stddef.h>
+#include <stdint.h>
 
-#define LEAF_HEADER_BYTES 32u
-#define LEAF_ITEM_HEADER_BYTES 3u
-#define LEAF_ITEM_INDEX_BYTES 2u
+constexpr uint64_t LEAF_HEADER_BYTES = 32;
+constexpr uint64_t LEAF_ITEM_HEADER_BYTES = 3;
+constexpr uint64_t LEAF_ITEM_INDEX_BYTES = 2;
 #define LEAF_ALIGNMENT 4u
-#define LEAF_MARGIN_BYTES 10u /* an item overflows from a quarter of the room less this */
+/* An item overflows from a quarter of the room less this. */
+constexpr uint64_t LEAF_MARGIN_BYTES = 10;
 
 static inline size_t leaf_room (size_t page_bytes)
 {

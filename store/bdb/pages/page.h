@@ -9,10 +9,10 @@
 #include "leaf.h"
 #include "messages/bytes.h"
 
-#define PAGE_BYTES_MIN 512u /* also the part of a meta page that is used */
-#define PAGE_BYTES_MAX 65536u
+constexpr uint64_t PAGE_BYTES_MIN = 512; /* also the part of a meta page that is used */
+constexpr uint64_t PAGE_BYTES_MAX = 65'536;
 #define PAGE_ROOT 1u /* the meta page is page 0 */
-#define PAGE_FILE_ID_BYTES 20u
+constexpr uint64_t PAGE_FILE_ID_BYTES = 20;
 #define PAGE_LEVEL_LEAF 1u
 
 enum { PAGE_FREE = 0, PAGE_INNER = 3, PAGE_LEAF = 5, PAGE_OVERFLOW = 7, PAGE_META = 9 };

@@ -24,7 +24,7 @@
 #include "store/folder.h"
 
 #define WINDOW_PAGES 16384 /* of one look into the cache */
-#define PIECE_BYTES ((size_t) 1 << 20)
+constexpr uint64_t PIECE_BYTES = 1 << 20;
 #define ALIGNMENT 4096u /* for O_DIRECT */
 
 /* ---- what the cache has ---- */

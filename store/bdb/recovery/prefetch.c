@@ -10,8 +10,8 @@
 #include "store/folder.h"
 #include "store/bdb/log/log_walk.h"
 
-#define CHUNK_BYTES (128u << 10) /* the kernel cuts a longer request */
-#define MEMBERS_BYTES_MAX (256u << 20)
+constexpr int64_t CHUNK_BYTES = 128 << 10; /* the kernel cuts a longer request */
+constexpr int64_t MEMBERS_BYTES_MAX = 256 << 20;
 
 /*  Where the common records of Berkeley DB 5.3 have a file's number and those of its pages. */
 static const struct {

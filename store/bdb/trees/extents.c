@@ -14,14 +14,14 @@
 enum { AT_MAGIC = RECORD_HEADER_BYTES, AT_COUNT = AT_MAGIC + 4, AT_BASE = AT_COUNT + 2 };
 #define AT_LIST EXTENTS_HEAD_BYTES
 #define MAGIC 0xc1657874u /* No MessagePack begins with c1. */
-#define EXTENT_BYTES ((size_t) 8)
-#define RECORD_MAX_BYTES (RECORD_HEADER_BYTES + (size_t) LIMIT_STATE_BYTES)
+constexpr uint64_t EXTENT_BYTES = 8;
+constexpr uint64_t RECORD_MAX_BYTES = RECORD_HEADER_BYTES + LIMIT_STATE_BYTES;
 
-#define RUN_MIN_BYTES 16u   /* A shorter run of the base costs less in the tail. */
-#define TAIL_MAX_BYTES 256u /* The tail has room for a context and an expiry time. */
-#define NEAR_BYTES 2048u    /* Most changes shift the rest of a record by less. */
-#define CHANGE_SHARE 4u     /* A change is small up to the record's size divided by this. */
-#define UNUSED_SHARE 8u     /* A base may waste the record's size divided by this. */
+constexpr uint64_t RUN_MIN_BYTES = 16;   /* A shorter run of the base costs less in the tail. */
+constexpr uint64_t TAIL_MAX_BYTES = 256; /* The tail has room for a context and an expiry time. */
+constexpr uint64_t NEAR_BYTES = 2048;    /* Most changes shift the rest of a record by less. */
+#define CHANGE_SHARE 4u /* A change is small up to the record's size divided by this. */
+#define UNUSED_SHARE 8u /* A base may waste the record's size divided by this. */
 
 typedef struct {
     size_t offset; /* in the base and the tail together */

@@ -14,7 +14,7 @@
 #include "store/record.h"
 
 /*  The record's header comes first, and then a tag. So a scan of headers needs no special case. */
-#define EXTENTS_HEAD_BYTES (RECORD_HEADER_BYTES + 10u)
+constexpr uint64_t EXTENTS_HEAD_BYTES = RECORD_HEADER_BYTES + 10;
 
 /*  Returns true if the entry has the tag of extents after the record's header. */
 bool extents_has_tag (bytes_t entry);

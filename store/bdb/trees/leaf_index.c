@@ -17,8 +17,8 @@
 #define BUCKETS_MIN 256u
 #define NOTES_PER_LOOK 1024u /* After so many new entries, the table follows the file's size. */
 #define CALM_READS 32u       /* The table is used after so many reads that needed no file. */
-#define FRAME_BYTES 96u      /* of Berkeley DB's header in front of a cached page */
-#define KEY_BYTES 128u       /* that are loaded behind a value, where its key usually is */
+constexpr uint64_t FRAME_BYTES = 96; /* of Berkeley DB's header in front of a cached page */
+constexpr uint64_t KEY_BYTES = 128;  /* that are loaded behind a value, where its key usually is */
 
 typedef struct {
     const uint8_t *address; /* The page was there. This is only prefetched, and may be NULL. */

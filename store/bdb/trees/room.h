@@ -10,8 +10,8 @@
 #include "messages/bytes.h"
 #include "messages/memory.h"
 
-#define ROOM_BYTES_MIN 4096u
-#define ROOM_BYTES_KEPT (1024u * 1024) /* a buffer that grew past this is not kept */
+constexpr uint64_t ROOM_BYTES_MIN = 4096;
+constexpr uint64_t ROOM_BYTES_KEPT = 1024 * 1024; /* a buffer that grew past this is not kept */
 
 typedef struct {
     uint8_t *data;

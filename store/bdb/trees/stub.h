@@ -15,7 +15,7 @@
 
 #define STUB_MAGIC 0xbcu /* differs in each bit from the first byte of a record */
 #define STUB_CELLS_MAX 2u
-#define STUB_TAG_BYTES_MAX (4u + STUB_CELLS_MAX * SLABS_ADDRESS_BYTES)
+constexpr uint64_t STUB_TAG_BYTES_MAX = 4 + STUB_CELLS_MAX * SLABS_ADDRESS_BYTES;
 
 typedef struct {
     unsigned count;    /* of cells; 0: the value is whole, and has no stub */

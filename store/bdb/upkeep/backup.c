@@ -25,7 +25,7 @@
 #include "store/bdb/recovery/recovery_check.h"
 
 #define FILE_MODE 0640
-#define PIECE_BYTES (1u << 20)
+constexpr int64_t PIECE_BYTES = 1 << 20;
 #define FILES_MAX 65536u /* logs, 32 MB each */
 
 /*  A backup verifies the pages and the log records that it copies.

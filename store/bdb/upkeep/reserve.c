@@ -3,12 +3,13 @@
 
 #include "messages/limits.h"
 
-#define LOG_BYTES_MIN (1024u * 1024)
+constexpr uint64_t LOG_BYTES_MIN = 1024 * 1024;
 
 /* Berkeley DB makes its cache up to a quarter larger than configured. */
 #define CACHE_PERCENT 125u
 
-#define ESTIMATED_BYTES (64u << 20) /* of cache: for more, the growth of the files is measured */
+/* For a larger cache than this, the growth of the files is measured. */
+constexpr uint64_t ESTIMATED_BYTES = 64 << 20;
 
 uint64_t reserve_bytes (uint64_t waiting, uint64_t grown, uint64_t cache_bytes)
 {

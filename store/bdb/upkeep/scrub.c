@@ -18,9 +18,9 @@
 #include "store/folder.h"
 
 #define END_FILE "scrubbed"
-#define SLICE_BYTES (256u << 10)
+constexpr uint64_t SLICE_BYTES = 256 << 10;
 #define ALIGNMENT 4096u /* for O_DIRECT */
-#define STACK_BYTES (512u << 10)
+constexpr uint64_t STACK_BYTES = 512 << 10;
 
 typedef enum { FOUND_SOUND, FOUND_BLANK, FOUND_WRONG } found_t;
 

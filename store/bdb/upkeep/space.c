@@ -8,9 +8,9 @@
 #include "messages/limits.h"
 #include "store/bdb/pages/page.h"
 
-#define SPARE_BYTES_MAX (1u << 20) /* bounds the walk over the free pages */
-#define LOG_ROOM_BYTES (LOG_FILES_BYTES + 2 * LIMIT_DISK_MIN_BYTES)
-#define BLOCK_BYTES 512u
+constexpr uint64_t SPARE_BYTES_MAX = 1 << 20; /* bounds the walk over the free pages */
+constexpr uint64_t LOG_ROOM_BYTES = LOG_FILES_BYTES + 2 * LIMIT_DISK_MIN_BYTES;
+constexpr uint64_t BLOCK_BYTES = 512;
 
 static uint32_t s_page_bytes (DB *db)
 {

@@ -11,7 +11,7 @@
 
 #define RIG_NODES 4u /* index 0 is unused */
 #define RIG_QUEUE 16384u
-#define SECOND (1000u * MS)
+constexpr uint64_t SECOND = 1'000 * MS;
 
 typedef struct {
     uint64_t to;

@@ -4,7 +4,7 @@
 
 #include <inttypes.h>
 
-#define WAIT_US (LIMIT_PURGE_WAIT_MS * 1000ull)
+constexpr uint64_t WAIT_US = LIMIT_PURGE_WAIT_MS * 1'000;
 #define WHOLE "L1 L2 L3 P1 P2 P3 C1 C2 C3 R2 R3 R1 "
 
 typedef struct {

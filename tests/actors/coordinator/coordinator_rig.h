@@ -10,7 +10,8 @@
 
 #define CLIENT "client"
 #define KEY "cart"
-#define LATER_MS 6000u /* passes after the first ring: the first moment of the start is over */
+/* So much time passes after the first ring, and ends the first moment of the start. */
+constexpr uint64_t LATER_MS = 6'000;
 
 typedef struct {
     settings_t settings;

@@ -2,8 +2,8 @@
 #include "put_rig.h"
 
 #define LARGE 1000000u
-#define NEAR_US 300u
-#define FAR_US (60 * MS)
+constexpr uint64_t NEAR_US = 300;
+constexpr uint64_t FAR_US = 60 * MS;
 
 static bytes_t s_state (size_t size)
 {

@@ -3,7 +3,7 @@
  */
 #include "put_rig.h"
 
-#define TTL_S 60u
+constexpr uint64_t TTL_S = 60;
 
 static void s_put (rig_t *rig)
 {

@@ -3,7 +3,7 @@
 #include "core/hlc.h"
 #include "put_rig.h"
 
-#define TTL_S 60u
+constexpr uint64_t TTL_S = 60;
 #define NEVER 0u
 
 static const dot_t SEEN = {.actor = 10, .counter = 1};

@@ -5,7 +5,7 @@
 
 #include "actors/coordinator/reports/follower_list.h"
 
-#define SECOND_US UINT64_C (1000000)
+constexpr uint64_t SECOND_US = 1'000'000;
 
 static void s_note (follower_list_t *list, const char *folder, uint64_t complete_ms,
                     uint64_t now_us)

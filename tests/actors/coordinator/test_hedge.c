@@ -3,7 +3,7 @@
 
 #include "actors/coordinator/load/hedge.h"
 
-#define MS 1000u
+constexpr uint64_t MS = 1'000;
 
 Test (hedge, it_waits_as_long_as_most_reads_take)
 {

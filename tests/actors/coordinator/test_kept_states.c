@@ -287,7 +287,7 @@ Test (kept_states, a_narrow_context_carries_the_shares_of_the_named_fields)
 
 #define DRAWN_FIELDS_COUNT 6u
 #define DRAWN_VERSIONS_COUNT 14u
-#define SPAN_MS 8u
+constexpr uint64_t SPAN_MS = 8;
 
 static uint64_t s_draw_time (rng_t *rng, uint64_t now_ms)
 {

@@ -3,7 +3,7 @@
 
 #include "actors/coordinator/load/memory_budget.h"
 
-#define MB ((uint64_t) 1 << 20)
+constexpr uint64_t MB = 1 << 20;
 static const uint64_t ONE[] = {10};
 static const uint64_t OTHER[] = {11};
 

@@ -4,7 +4,7 @@
 #include "actors/coordinator/load/peer_health.h"
 
 #define PEER 7u
-#define NOW_US (100000 * MS)
+constexpr uint64_t NOW_US = 100'000 * MS;
 
 Test (peer_health, three_time_outs_one_after_another)
 {

@@ -6,7 +6,7 @@
 #include "core/capabilities.h"
 #include "core/key/paxos.h"
 
-#define FLUSH_US 2000u
+constexpr uint64_t FLUSH_US = 2'000;
 
 static void s_set_flush (rig_t *rig, uint64_t node, uint64_t mean_us)
 {

@@ -3,7 +3,7 @@
 
 #include "core/capabilities.h"
 
-#define TIMEOUT_MS 3000u
+constexpr uint64_t TIMEOUT_MS = 3'000;
 
 static void s_open (rig_t *rig, uint8_t members)
 {

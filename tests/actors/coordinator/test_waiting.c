@@ -1,7 +1,7 @@
 /*  test_waiting.c - requests in the first moment of a start wait for it, within their time-outs. */
 #include "coordinator_rig.h"
 
-#define TIMEOUT_MS 8000u
+constexpr uint64_t TIMEOUT_MS = 8'000;
 
 /*  Node 1 of three, before its first ring. */
 static void s_open (rig_t *rig)

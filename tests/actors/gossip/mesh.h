@@ -15,7 +15,7 @@
 #define MESH_NODES 7
 #define MESH_LETTERS 65536
 #define MESH_SEEDS 8
-#define SECOND (1000u * MS)
+constexpr uint64_t SECOND = 1'000 * MS;
 
 typedef struct {
     uint64_t at_us;

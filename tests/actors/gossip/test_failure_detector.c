@@ -9,7 +9,7 @@
 
 #define PEERS 100u
 #define NONCE 7u
-#define STEP_US 50000u
+constexpr uint64_t STEP_US = 50'000;
 
 static failure_detector_t s_detector;
 static effects_t s_effects;

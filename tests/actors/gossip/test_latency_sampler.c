@@ -3,7 +3,7 @@
 
 #include "actors/gossip/detector/latency_sampler.h"
 
-#define SECOND_US UINT64_C (1000000)
+constexpr uint64_t SECOND_US = 1'000'000;
 
 /*  Adds ten samples of the first second, and renews the report. */
 static void s_sample (latency_sampler_t *sampler, uint32_t target, unsigned late)

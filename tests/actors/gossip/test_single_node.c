@@ -8,7 +8,7 @@
 
 #include "actors/gossip/gossip_state.h"
 
-#define RETRY_US 1000000u /* "again each second" */
+constexpr uint64_t RETRY_US = 1'000'000; /* "again each second" */
 
 static const role_id_t s_listeners[] = {ROLE_COORDINATOR, ROLE_REPLICA, ROLE_HANDOFF,
                                         ROLE_ANTIENTROPY};

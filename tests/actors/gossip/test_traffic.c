@@ -6,8 +6,8 @@
 #include "tests/bench/census.h"
 #include "tests/bench/crowd.h"
 
-#define MS 1000ull
-#define SECOND (1000 * MS)
+constexpr uint64_t MS = 1'000;
+constexpr uint64_t SECOND = 1'000 * MS;
 #define PARTITIONS 64u
 #define CHANCE 1.02 /* greetings of seeds are drawn at random */
 

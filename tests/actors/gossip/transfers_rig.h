@@ -11,7 +11,7 @@
 #include "mesh.h"
 
 #define RIG_PARTITIONS 16u
-#define RIG_STEP_US (10u * MS)
+constexpr uint64_t RIG_STEP_US = 10 * MS;
 #define RIG_WHOLE UINT64_MAX
 
 typedef struct {

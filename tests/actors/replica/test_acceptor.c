@@ -5,7 +5,7 @@
 #include "core/key/changes.h"
 #include "core/key/paxos.h"
 
-#define HOUR_MS 3600000ull
+constexpr uint64_t HOUR_MS = 3'600'000;
 
 /*  Sends a state, which it takes, and commits it. */
 static void s_send (rig_t *rig, role_id_t from, bytes_t state)

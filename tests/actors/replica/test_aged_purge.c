@@ -9,9 +9,9 @@
 #include "core/key/key_expiry.h"
 #include "core/key/paxos.h"
 
-#define AGE_S (LIMIT_PURGE_AGE_MS / 1000)
-#define WAIT_S (LIMIT_PURGE_WAIT_MS / 1000)
-#define DAY_S 86400u
+constexpr uint64_t AGE_S = LIMIT_PURGE_AGE_MS / 1'000;
+constexpr uint64_t WAIT_S = LIMIT_PURGE_WAIT_MS / 1'000;
+constexpr uint64_t DAY_S = 86'400;
 #define NEVER UINT64_MAX
 
 static replica_t *s_replica (const rig_t *rig)

@@ -3,7 +3,7 @@
 
 #include "actors/replica/budget.h"
 
-#define NOW_US UINT64_C (10000000)
+constexpr uint64_t NOW_US = 10'000'000;
 
 static uint64_t s_rest_us (budget_t budget, account_t account, uint64_t cost_us)
 {

@@ -4,9 +4,9 @@
 #include "actors/replica/compaction.h"
 #include "messages/memory.h"
 
-#define FILE_BYTES (UINT64_C (100) << 20)
-#define STEP_BYTES (FILE_BYTES / 200)
-#define LOOK_US 2000000u
+constexpr uint64_t FILE_BYTES = 100 << 20;
+constexpr uint64_t STEP_BYTES = FILE_BYTES / 200;
+constexpr uint64_t LOOK_US = 2'000'000;
 
 static compression_t s_compression = COMPRESSION_NONE;
 

@@ -6,7 +6,7 @@
 #include "core/key/key_expiry.h"
 
 #define AWAY 3u
-#define HOUR_MS 3600000u
+constexpr uint64_t HOUR_MS = 3'600'000;
 
 /*  Stores a value that ends in a minute. */
 static void s_open (rig_t *rig)

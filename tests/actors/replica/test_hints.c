@@ -7,7 +7,7 @@
 #include "store/memory/memory_store.h"
 
 #define PARTITIONS 4u
-#define WALL_MS 1700000000000u
+constexpr uint64_t WALL_MS = 1'700'000'000'000;
 
 typedef struct {
     store_t *store;

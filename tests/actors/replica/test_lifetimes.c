@@ -6,7 +6,7 @@
 #include "core/hlc.h"
 #include "core/key/counter_share.h"
 
-#define WINDOW_MS 100u
+constexpr uint64_t WINDOW_MS = 100;
 #define UNREAD ((lifetime_t){0})
 
 static void s_open (rig_t *rig)

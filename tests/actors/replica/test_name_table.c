@@ -4,7 +4,7 @@
 #include "actors/replica/name_table.h"
 #include "core/rng.h"
 
-#define SECOND UINT64_C (1000000)
+constexpr uint64_t SECOND = 1'000'000;
 
 static name_digest_t s_digest (uint64_t number)
 {

@@ -9,7 +9,7 @@
 #include "core/key/counter_mark.h"
 #include "core/key/counter_share.h"
 
-#define HOUR_MS 3600000u
+constexpr uint64_t HOUR_MS = 3'600'000;
 
 /*  Stores the state, and an hour later gives the replica the ring of an unconfirmed start. */
 static void s_open (rig_t *rig, const object_t *state)

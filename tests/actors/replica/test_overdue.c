@@ -11,11 +11,11 @@
 #include "messages/purge_cause.h"
 
 #define THIRD 3u
-#define HOUR_S 3600u
-#define DAY_S 86400u
-#define TURN_S 20u /* between two requests for the statistics */
-#define NOTICED_S (300u + OVERDUE_STALLED_S + 3 * TURN_S) /* a wait without a block */
-#define LED 0u                                            /* the partition that this node purges */
+constexpr uint64_t HOUR_S = 3'600;
+constexpr uint64_t DAY_S = 86'400;
+constexpr uint64_t TURN_S = 20; /* between two requests for the statistics */
+constexpr uint64_t NOTICED_S = 300 + OVERDUE_STALLED_S + 3 * TURN_S; /* a wait without a block */
+#define LED 0u /* the partition that this node purges */
 #define FOLLOWED 1u
 
 typedef struct {

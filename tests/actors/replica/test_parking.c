@@ -6,7 +6,7 @@
 #include "core/rng.h"
 
 #define ALL_COLD 1024u
-#define MAX_US (LIMIT_PARKED_MS * 1000ull)
+constexpr uint64_t MAX_US = LIMIT_PARKED_MS * 1'000;
 
 static rig_t s_rig;
 

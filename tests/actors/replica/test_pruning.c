@@ -5,9 +5,8 @@
 
 #include "core/hash.h"
 
-#define GRACE_S 60u
+constexpr uint64_t GRACE_S = 60;
 #define IDLE (LIMIT_IDLE_COUNT + 1)
-#define WAIT_US (LIMIT_PURGE_WAIT_MS * 1000ull)
 
 static replica_t *s_replica (rig_t *rig)
 {

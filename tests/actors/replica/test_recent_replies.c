@@ -3,7 +3,7 @@
 
 #include "actors/replica/recent_replies.h"
 
-#define MB (1u << 20)
+constexpr uint64_t MB = 1 << 20;
 
 static const address_t PEER = {.node = 2, .role = ROLE_COORDINATOR};
 static const address_t OTHER = {.node = 3, .role = ROLE_COORDINATOR};

@@ -11,7 +11,7 @@
 #include "store/memory/memory_store.h"
 
 #define PARTITIONS 4u
-#define WALL_MS 1234567u
+constexpr uint64_t WALL_MS = 1'234'567;
 #define NONE bytes_view (NULL, 0)
 
 typedef struct {

@@ -3,7 +3,7 @@
 
 #include "actors/replica/write/relay.h"
 
-#define NOW_US (50000 * MS)
+constexpr uint64_t NOW_US = 50'000 * MS;
 #define NONCE 77u
 
 /*  Gives node 1 a bypass from node 2 to node 3, whose clock is at 9 s. */

@@ -7,8 +7,8 @@
 
 #include "actors/replica/purge/tombstones.h"
 
-#define HOUR_MS 3600000u
-#define SECOND_US 1000000u
+constexpr uint64_t HOUR_MS = 3'600'000;
+constexpr uint64_t SECOND_US = 1'000'000;
 
 static replica_t *s_replica (rig_t *rig)
 {

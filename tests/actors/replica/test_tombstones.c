@@ -5,7 +5,7 @@
 #include "core/hash.h"
 #include "actors/replica/purge/tombstones.h"
 
-#define WAIT_US (LIMIT_PURGE_WAIT_MS * 1000ull)
+constexpr uint64_t WAIT_US = LIMIT_PURGE_WAIT_MS * 1'000;
 
 /*  An encoded tombstone that covers `counter` events of one actor. */
 static bytes_t s_state (uint64_t counter)

@@ -3,7 +3,7 @@
 
 #include "actors/runtime/net/client_socket.h"
 
-#define VALUE_BYTES (64u * 1024)
+constexpr uint64_t VALUE_BYTES = 64 * 1024;
 
 typedef struct {
     drop_counters_t drops;
@@ -256,7 +256,7 @@ Test (client_socket, a_message_over_the_limit_closes_its_connection_only)
     s_clear (&rig);
 }
 
-#define MB (1u << 20)
+constexpr uint64_t MB = 1 << 20;
 #define SMALL 3000u
 
 /*  Sends large replies until one is lost, and returns their number. They are views, for speed: the

@@ -15,8 +15,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define TEXT_BYTES (2u * 1024 * 1024)
-#define MISTAKES_BYTES (512u * 1024)
+constexpr uint64_t TEXT_BYTES = 2 * 1024 * 1024;
+constexpr uint64_t MISTAKES_BYTES = 512 * 1024;
 
 #define MINIMAL                                                                            \
     "node\n    name = node1\n    data = data\nlisten\n    client = tcp://127.0.0.1:7101\n" \

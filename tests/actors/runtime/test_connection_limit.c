@@ -12,7 +12,7 @@
 
 #define COUNT_MAX 1000u /* the guarding thread may be late by an eighth of these */
 #define LAST 100u
-#define TEST_SECONDS 240u
+constexpr uint64_t TEST_SECONDS = 240;
 
 typedef struct {
     void *socket; /* ROUTER */

@@ -10,7 +10,7 @@
 
 #include "actors/runtime/system/scheduling.h"
 
-#define START_US 5000000u
+constexpr uint64_t START_US = 5'000'000;
 
 static void s_set (int policy)
 {

@@ -10,7 +10,7 @@
 #include "actors/runtime/net/socket.h"
 #include "messages/limits.h"
 
-#define MB (1u << 20)
+constexpr uint64_t MB = 1 << 20;
 
 /*  A pair of sockets. Messages from the first are queued until the second reads. */
 typedef struct {
@@ -146,7 +146,7 @@ Test (send_window, those_who_hold_much_leave_room_for_others)
 
 /* ---- clients ---- */
 
-#define NAME_BYTES 32u
+constexpr uint64_t NAME_BYTES = 32;
 
 static bytes_t s_name (char *text, unsigned number)
 {

@@ -10,7 +10,7 @@
     "listen\n    client = tcp://127.0.0.1:7101\n"                          \
     "    peer = tcp://127.0.0.1:7102\n    gossip = tcp://127.0.0.1:7103\n" \
     "cluster\n    name = demo\n"
-#define TEXT_BYTES 4096u
+constexpr uint64_t TEXT_BYTES = 4096;
 
 /*  Loads a configuration from bytes. On a mistake, returns NULL and writes to `said`. */
 static config_t *s_load (const void *data, size_t size, buffer_t *said)

@@ -5,7 +5,7 @@
 
 #include "transport_rig.h"
 
-#define GREETING_BYTES 64u
+constexpr int64_t GREETING_BYTES = 64;
 
 /*  Node 1's coordinator, and a replica that is node 2, by a name, and node 3, by its address. */
 typedef struct {

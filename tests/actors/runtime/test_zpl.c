@@ -14,7 +14,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#define TEXT_BYTES (64u * 1024)
+constexpr uint64_t TEXT_BYTES = 64 * 1024;
 #define LEVELS 64u
 
 static char *s_slurp (const char *path, size_t *size)

@@ -14,7 +14,7 @@
 
 #include "core/key/state_draft.h"
 
-#define HISTORY_TEXT_BYTES 200
+constexpr uint64_t HISTORY_TEXT_BYTES = 200;
 
 typedef struct {
     bytes_t state; /* encoded; owned */

@@ -8,7 +8,7 @@
 #include "core/key/import_plan.h"
 #include "history.h"
 
-#define IMPORT_MS 1000 /* when the import runs */
+constexpr uint64_t IMPORT_MS = 1'000; /* when the import runs */
 
 enum {
     MERGE = 1,      /* the import has no `revive` */

@@ -7,7 +7,7 @@
 #include "core/key/view.h"
 #include "core/key/backdating.h"
 
-#define NOW_MS 100000u
+constexpr uint64_t NOW_MS = 100'000;
 
 /*  The state has a value of the field `f`, and a later expiry version. */
 Test (backdating, a_write_has_the_time_of_what_it_has_read)

@@ -162,7 +162,7 @@ Test (counter_share, only_a_newer_value_that_stays_overrules_a_decided_share)
 
 /* ---- folds ---- */
 
-#define GRACE_MS 1000u
+constexpr uint64_t GRACE_MS = 1'000;
 #define PRESENT 9u /* the actor that is not past */
 
 /*  One step of a fold. Returns its digest. */

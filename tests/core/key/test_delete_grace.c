@@ -5,9 +5,9 @@
 #include "core/key/delete_grace.h"
 #include "core/key/key_expiry.h"
 
-#define NOW_MS UINT64_C (1700000000000)
-#define HOUR_MS UINT64_C (3600000)
-#define DAY_MS (24 * HOUR_MS)
+constexpr uint64_t NOW_MS = 1'700'000'000'000;
+constexpr uint64_t HOUR_MS = 3'600'000;
+constexpr uint64_t DAY_MS = 24 * HOUR_MS;
 
 /*  Returns a value of that age. `lives_ms` is its own ttl from now on, or 0. */
 static sibling_t s_value (uint64_t counter, uint64_t age_ms, uint64_t lives_ms)

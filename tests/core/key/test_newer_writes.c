@@ -4,9 +4,9 @@
 #include "history.h"
 #include "tests/tools/cases.h"
 
-#define BEGAN_MS 300
-#define SURVEYED_MS 400
-#define NOW_MS 1000
+constexpr uint64_t BEGAN_MS = 300;
+constexpr uint64_t SURVEYED_MS = 400;
+constexpr uint64_t NOW_MS = 1'000;
 
 static const import_rules_t s_rules = {.wall_ms = NOW_MS,
                                        .limits = {.value_bytes = 64, .siblings_count = 8}};

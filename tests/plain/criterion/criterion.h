@@ -24,7 +24,7 @@
 
 #include "../../failure_limit.h"
 
-#define PLAIN_SLOW_SECONDS 0.5 /* of CPU time; a test that takes more is named */
+constexpr double PLAIN_SLOW_SECONDS = 0.5; /* of CPU time; a test that takes more is named */
 
 struct criterion_test_extra_data {
     int sentinel_;

@@ -4,7 +4,7 @@
 #include "actors/replica/replica_state.h"
 #include "simulator/checkers/hooks.h"
 
-#define RECENT_US 4000000u
+constexpr uint64_t RECENT_US = 4'000'000;
 
 typedef struct {
     uint32_t states; /* the number of states that any actor has sent over a narrow link */

@@ -9,8 +9,8 @@
 
 #include "simulator/sim_state.h"
 
-#define BACKLOGS_LOAD_US 75000000u
-#define BACKLOGS_AWAY_US 12000000u
+constexpr uint64_t BACKLOGS_LOAD_US = 75'000'000;
+constexpr uint64_t BACKLOGS_AWAY_US = 12'000'000;
 
 /*  Adds these measures to the run. */
 void backlogs_begin (sim_t *sim);

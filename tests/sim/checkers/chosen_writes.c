@@ -9,7 +9,8 @@
 #include "simulator/checkers/slot_table.h"
 #include "simulator/checkers/voting.h"
 
-#define MENDED_US 10000000u /* Gossip has found a link that works again after this time. */
+/* Gossip has found a link that works again after this time. */
+constexpr uint64_t MENDED_US = 10'000'000;
 
 static uint32_t s_partition (const sim_t *sim, bytes_t name)
 {

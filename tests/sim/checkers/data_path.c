@@ -6,7 +6,7 @@
 #include "simulator/settle.h"
 #include "simulator/sim_node.h"
 
-#define NOTICE_US 15000000u
+constexpr uint64_t NOTICE_US = 15'000'000;
 #define EVERY_SEEDS 8u
 
 static const char *const s_faults[] = {"peer port", "disk", ""};

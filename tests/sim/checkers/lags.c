@@ -7,7 +7,8 @@
 #include "simulator/checkers/inventory.h"
 #include "simulator/checkers/ttl.h"
 
-#define SILENCE_SLACK_US 500000u /* A node's actors need this long to pass the news on. */
+/* A node's actors need this long to pass the news on. */
+constexpr uint64_t SILENCE_SLACK_US = 500'000;
 
 /*  The replies to one `status` command claim that a region does not lag. */
 typedef struct {

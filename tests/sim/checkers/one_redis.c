@@ -17,12 +17,12 @@
 #include "simulator/checkers/membership.h"
 #include "simulator/names.h"
 
-#define TIMELY_US ((BACKDATING_MS - 2 * REDIS_SKEW_MS - 2) * UINT64_C (1000))
+constexpr uint64_t TIMELY_US = (BACKDATING_MS - 2 * REDIS_SKEW_MS - 2) * UINT64_C (1'000);
 #define DEAD_ENDS_COUNT (1u << 16) /* A search that meets half as many gives no verdict. */
 #define EFFECTS_MAX 3u             /* of one SET */
 #define TWINS_COUNT (63u - REDIS_COMMANDS_COUNT) /* Each step of a search has a bit. */
-#define ROUNDING_MS 2                            /* The nodes and the gateways count whole ms. */
-#define NEVER_MS (INT64_MAX / 2)
+constexpr int64_t ROUNDING_MS = 2;               /* The nodes and the gateways count whole ms. */
+constexpr int64_t NEVER_MS = INT64_MAX / 2;
 
 static const hooks_t s_hooks;
 

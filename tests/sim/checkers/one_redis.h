@@ -21,10 +21,10 @@
 #include "simulator/sim_state.h"
 
 #define REDIS_KEYS_COUNT 64u
-#define REDIS_COMMANDS_COUNT 25u /* for each key; the tally has two bits for each */
-#define REDIS_TALLY 0u           /* the key that has only increments */
-#define REDIS_VALUES_APART 1000  /* The values of two commands differ by a multiple of this. */
-#define REDIS_SKEW_MS 40         /* A clock that is so near the true time is not wrong. */
+#define REDIS_COMMANDS_COUNT 25u      /* for each key; the tally has two bits for each */
+#define REDIS_TALLY 0u                /* the key that has only increments */
+#define REDIS_VALUES_APART 1000       /* The values of two commands differ by a multiple of this. */
+constexpr int64_t REDIS_SKEW_MS = 40; /* A clock that is so near the true time is not wrong. */
 
 typedef enum {
     REDIS_VOID,   /* It has no reply, and no effect. */

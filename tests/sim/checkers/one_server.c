@@ -4,7 +4,7 @@
 #include "simulator/checkers/exemptions.h"
 #include "simulator/clocks.h"
 
-#define APART_US 2000u /* writes that are so far apart have different times */
+constexpr uint64_t APART_US = 2'000; /* writes that are so far apart have different times */
 
 static uint64_t s_min (uint64_t a, uint64_t b)
 {

@@ -10,8 +10,9 @@
 #include "simulator/checkers/inventory.h"
 #include "simulator/checkers/membership.h"
 
-#define WATCH_US 3000000u
-#define WAIT_US 900000000u /* for two folds and their contexts, one purge after another */
+constexpr uint64_t WATCH_US = 3'000'000;
+/* The wait for two folds and their contexts, one purge after another. */
+constexpr uint64_t WAIT_US = 900'000'000;
 
 typedef struct {
     const sim_t *sim;

@@ -11,12 +11,14 @@
 #include "simulator/network.h"
 #include "simulator/sick_node.h"
 
-#define CONNECTION_BYTES 9u  /* Each kind of client has another length. The first byte is 0. */
-#define DEAD_US 5000000u     /* A longer cut breaks a connection, as in the client's channel.c. */
-#define RECONNECT_US 40000u  /* between two attempts to connect */
-#define HANDSHAKE_FRAMES 4u  /* one after another */
-#define BREAKS_ONE_IN 24u    /* requests, with FAULT_IMPATIENT */
-#define BREAK_MAX_US 100000u /* after the request */
+/* Each kind of client has another length. The first byte is 0. */
+constexpr uint64_t CONNECTION_BYTES = 9;
+/* A longer cut breaks a connection, as in the client's channel.c. */
+constexpr uint64_t DEAD_US = 5'000'000;
+constexpr uint64_t RECONNECT_US = 40'000;  /* between two attempts to connect */
+#define HANDSHAKE_FRAMES 4u                /* one after another */
+#define BREAKS_ONE_IN 24u                  /* requests, with FAULT_IMPATIENT */
+constexpr uint64_t BREAK_MAX_US = 100'000; /* after the request */
 
 struct gateway_link {
     sim_gateway_t *gateway;

@@ -15,9 +15,9 @@
 #include "tools/gateways/redis/batches/batcher.h"
 
 #define JOBS_MAX_COUNT 64u /* of a connection; each has a bit in `writes` */
-#define LOOK_MS 500
-#define SURVEY_MS 10000u
-#define SURVEY_AGAIN_MS 200u /* after a failure */
+constexpr uint64_t LOOK_MS = 500;
+constexpr uint64_t SURVEY_MS = 10'000;
+constexpr uint64_t SURVEY_AGAIN_MS = 200; /* after a failure */
 
 typedef struct redis_connection {
     caller_t caller; /* must be the first member */

@@ -14,10 +14,10 @@
 #include "simulator/workload.h"
 
 #define GIVEN_MAX_COUNT 3u
-#define REPLY_US 40000000u /* A session may wait for 30 s. */
-#define COMMAND_BYTES 128u
-#define PASS_US 50u                          /* the least time between two passes of a loop */
-#define UPTIME_MAX_US UINT64_C (86400000000) /* of a gateway's machine */
+constexpr uint64_t REPLY_US = 40'000'000; /* A session may wait for 30 s. */
+constexpr uint64_t COMMAND_BYTES = 128;
+constexpr uint64_t PASS_US = 50;                   /* the least time between two passes of a loop */
+constexpr uint64_t UPTIME_MAX_US = 86'400'000'000; /* of a gateway's machine */
 #define ALARM UINT32_MAX /* the `what` of the timer; that of a command is its client */
 
 static const workload_t s_workload;

@@ -3,8 +3,9 @@
 
 #include "core/hash.h"
 
-#define WAIT_US 30000000u
-#define SKIP_US 5000000u /* A gateway has skipped a stranger this long after it has asked there. */
+constexpr uint64_t WAIT_US = 30'000'000;
+/* A gateway has skipped a stranger this long after it has asked there. */
+constexpr uint64_t SKIP_US = 5'000'000;
 
 static uint64_t s_cluster (const node_t *node)
 {

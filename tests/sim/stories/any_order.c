@@ -2,6 +2,7 @@
 #include "any_order.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -21,10 +22,10 @@
  *  direction, or starts a shard. The rest suffices for the joins. */
 #define DETOUR_MEMBERS 14u
 #define SHARD_MEMBERS (TRIAL_NODES - NODES_COUNT)
-#define POLL_US 50000u
-#define STOP_US 3000000u /* from the end of a leave to the stop of its process */
-#define END_S 300u
-#define LOAD_US 120000000u
+constexpr uint64_t POLL_US = 50'000;
+constexpr uint64_t STOP_US = 3'000'000; /* from the end of a leave to the stop of its process */
+constexpr uint64_t END_S = 300;
+constexpr uint64_t LOAD_US = 120'000'000;
 
 typedef struct {
     sim_t *sim;
@@ -299,7 +300,7 @@ static void s_await_end (any_order_t *self)
         unfinished = s_find_unfinished (self);
     }
     if (unfinished != NULL)
-        sim_fail (sim, "change-ends", "%s has not ended after %u s, and no node is down",
+        sim_fail (sim, "change-ends", "%s has not ended after %" PRIu64 " s, and no node is down",
                   unfinished, END_S);
     else
         s_check_machines (sim);

@@ -10,8 +10,8 @@
 #include "simulator/sim_node.h"
 #include "tests/sim/workloads/scenario_changes.h"
 
-#define DOWN_S 10u      /* Gossip has found a node down, or up again, after this time. */
-#define LARGE_BYTES 24u /* Each state with a value is large then. */
+constexpr uint64_t DOWN_S = 10; /* Gossip has found a node down, or up again, after this time. */
+constexpr uint64_t LARGE_BYTES = 24; /* Each state with a value is large then. */
 #define LONG_VALUE                                                                           \
     "a value that is longer than the ballots and the revisions of its key, so that a patch " \
     "of a state with this value is less than half as long as the state, even if it has the " \

@@ -1,6 +1,7 @@
 /*  burst.c - see burst.h. */
 #include "burst.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 
 #include "core/hash.h"
@@ -14,16 +15,16 @@
 #include "tests/sim/workloads/scenario_changes.h"
 #include "tests/sim/workloads/side_requests.h"
 
-#define CONNECTION_BYTES 3u /* Each kind of client has another length. */
-#define SECOND_US UINT64_C (1000000)
+constexpr uint64_t CONNECTION_BYTES = 3; /* Each kind of client has another length. */
+constexpr uint64_t SECOND_US = 1'000'000;
 #define WORKERS_COUNT 32u /* for each node, while the capacity is measured */
 #define COUNTERS_COUNT 64u
 #define GOODPUT_PERCENT 70u
 #define LIGHT_PERCENT 30u
 #define POOL_PERCENT 42u /* of the time-out, that a worker of the pool waits */
 #define SLOWDOWN 30u
-#define SENT_ON_US 800000u
-#define RECOVERY_MAX_S 60u
+constexpr uint64_t SENT_ON_US = 800'000;
+constexpr uint64_t RECOVERY_MAX_S = 60;
 
 typedef struct {
     rng_t rng;
@@ -173,8 +174,8 @@ void burst_check_recovery (sim_t *sim, const char *what, burst_load_fn *load, ui
     while (failed > 0 && !sim->failed && sim->now_us < until_us)
         failed = load (sim, size);
     if (failed > 0)
-        sim_fail (sim, "recovers", "%u s after the burst, %u %s still fail", RECOVERY_MAX_S, failed,
-                  what);
+        sim_fail (sim, "recovers", "%" PRIu64 " s after the burst, %u %s still fail",
+                  RECOVERY_MAX_S, failed, what);
 }
 
 /*  Returns the requests a second. */

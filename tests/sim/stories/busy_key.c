@@ -12,11 +12,11 @@
 #include "tests/sim/checkers/one_redis.h"
 #include "tests/sim/gateways/gateways.h"
 
-#define MS_US UINT64_C (1000)
-#define SECOND_US UINT64_C (1000000)
+constexpr uint64_t MS_US = 1'000;
+constexpr uint64_t SECOND_US = 1'000'000;
 #define CLIENTS_COUNT 1024u
 #define NATIVE_COUNT 120u /* calls of a scene */
-#define SALE_S 8u
+constexpr uint64_t SALE_S = 8;
 #define ITEMS_COUNT 1000u /* of a large key */
 #define WAITS \
     "buyers wait %" PRIu64 " ms alone, and %" PRIu64 " ms beside readers, who wait %" PRIu64 " ms"

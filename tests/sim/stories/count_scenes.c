@@ -9,9 +9,10 @@
 #include "simulator/sim_node.h"
 #include "tests/sim/workloads/scenario_changes.h"
 
-#define DOWN_S 10u      /* Gossip has found a node down, or up again, after this time. */
-#define TIDY_S 300u     /* A purge or a fold has ended by then. */
-#define BEHIND_MS 30000 /* Clocks that are set back so far stay behind a value for a scene. */
+constexpr uint64_t DOWN_S = 10;  /* Gossip has found a node down, or up again, after this time. */
+constexpr uint64_t TIDY_S = 300; /* A purge or a fold has ended by then. */
+/* Clocks that are set back so far stay behind a value for a scene. */
+constexpr int64_t BEHIND_MS = 30'000;
 
 /*  Sends a `write` that adds to the field, or to the key's own counter. */
 static const get_reply_t *s_add (sim_t *sim, const node_t *node, const char *field, int64_t amount,

@@ -12,10 +12,10 @@
 #include "tests/sim/gateways/gateways.h"
 
 #define NODES_COUNT 3u
-#define TIMEOUT_US 3000000u /* a gateway's default */
-#define SLACK_US 150000u
-#define LEAVE_US 1000000u
-#define LARGE_BYTES 40000u
+constexpr uint64_t TIMEOUT_US = 3'000'000; /* a gateway's default */
+constexpr uint64_t SLACK_US = 150'000;
+constexpr uint64_t LEAVE_US = 1'000'000;
+constexpr uint64_t LARGE_BYTES = 40'000;
 #define LATE_PERCENT 2u /* A gateway tries a sick node every 20 s, for up to four late calls. */
 #define LATE_FLOOR_PERCENT 10u
 

@@ -1,6 +1,7 @@
 /*  duplicate_name.c - see duplicate_name.h. */
 #include "duplicate_name.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -11,7 +12,7 @@
 #include "simulator/operator.h"
 #include "tests/sim/workloads/scenario_changes.h"
 
-#define REMOVED_US 60000000u /* the longest time that the removal may take */
+constexpr uint64_t REMOVED_US = 60'000'000; /* the longest time that the removal may take */
 
 typedef struct {
     bool reconnected;  /* Both nodes are members, and the sides reach each other again. */
@@ -135,7 +136,8 @@ static bool s_is_over (sim_t *sim, const operator_command_t *)
         return true;
     if (sim->now_us - state->ended_us > REMOVED_US)
         sim_fail (sim, "duplicate-name",
-                  "node%zu has been dead for %u s, and cannot be removed beside the living one of "
+                  "node%zu has been dead for %" PRIu64
+                  " s, and cannot be removed beside the living one of "
                   "its name",
                   dead->index + 1, REMOVED_US / 1000000);
     return false;

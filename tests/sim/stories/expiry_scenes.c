@@ -9,9 +9,10 @@
 #include "tests/sim/workloads/scenario_changes.h"
 #include "tests/sim/workloads/shop_clients.h"
 
-#define NOTICED_S 10u /* Gossip has noticed a cut, its end, or another time after so long. */
-#define LIFE_S 60u
-#define HOUR_MS 3600000
+/* Gossip has noticed a cut, its end, or another time after so long. */
+constexpr uint64_t NOTICED_S = 10;
+constexpr uint64_t LIFE_S = 60;
+constexpr uint64_t HOUR_MS = 3'600'000;
 
 /*  Sends an `add` or an `expire` of the shop's first key. It is strict unless `w` is 1. */
 static void s_write (sim_t *sim, const node_t *node, op_t op, uint64_t ttl_ms, uint8_t w)

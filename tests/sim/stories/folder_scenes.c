@@ -8,11 +8,11 @@
 #include "simulator/sim_node.h"
 #include "tests/sim/workloads/scenario_changes.h"
 
-#define DOWN_S 8u    /* Gossip has found a node down after this time. */
-#define SETTLE_S 20u /* A node has got its place, or is known to wait for it. */
-#define PURGE_S (LIMIT_PURGE_AGE_MS / 1000 + 40) /* A purge has ended by then. */
-#define PAUSE_S 14u      /* The others find a paused node down, and take a put. */
-#define HOLDERS_COUNT 3u /* the highest w */
+constexpr uint64_t DOWN_S = 8;    /* Gossip has found a node down after this time. */
+constexpr uint64_t SETTLE_S = 20; /* A node has got its place, or is known to wait for it. */
+constexpr uint64_t PURGE_S = LIMIT_PURGE_AGE_MS / 1'000 + 40; /* A purge has ended by then. */
+constexpr uint64_t PAUSE_S = 14; /* The others find a paused node down, and take a put. */
+#define HOLDERS_COUNT 3u         /* the highest w */
 #define READS_COUNT 6u
 #define WRITES_COUNT 200u /* They take a store further than a delete and its purge do. */
 

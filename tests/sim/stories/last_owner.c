@@ -1,6 +1,7 @@
 /*  last_owner.c - see last_owner.h. */
 #include "last_owner.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 #include "available.h"
@@ -12,9 +13,11 @@
 #include "tests/sim/gateways/gateways.h"
 
 #define NODES_COUNT 5u
-#define NOTICED_S 12u /* Nodes and gateways have noticed a failure, or its end, after this time. */
-#define EXPIRY_S 30u  /* The first expiry time outlasts the renewal, which waits for NOTICED_S. */
-#define COMMAND_BYTES 64u
+/* Nodes and gateways have noticed a failure, or its end, after this time. */
+constexpr uint64_t NOTICED_S = 12;
+/* The first expiry time outlasts the renewal, which waits for NOTICED_S. */
+constexpr uint64_t EXPIRY_S = 30;
+constexpr uint64_t COMMAND_BYTES = 64;
 #define RELAXED_FROM 1000u /* The keys from this number on are relaxed. */
 #define OPTIONS "--relaxed burst-1???"
 
@@ -128,7 +131,7 @@ static void s_leave_behind (sim_t *sim)
     const node_t *site = s_site (self->owners[1], self->owners[2]);
     node_t *const away[] = {self->owners[0], self->fallbacks[0], self->fallbacks[1]};
     char expiry[16];
-    snprintf (expiry, sizeof expiry, " %u", EXPIRY_S);
+    snprintf (expiry, sizeof expiry, " %" PRIu64, EXPIRY_S);
     for (uint32_t key = 2 * MISSED_EXPIRY; key < KEYS_COUNT; key++) {
         s_write_old (sim, site, key);
         if (key / 2 == MISSED_RENEWAL)

@@ -10,11 +10,11 @@
 #include "tests/sim/checkers/one_redis.h"
 #include "tests/sim/gateways/gateways.h"
 
-#define NODES_COUNT GATEWAYS_MAX_COUNT /* Each has a gateway beside it. */
-#define COMMANDS_COUNT 25u             /* between two faults */
-#define SESSION_MS 400000              /* It outlasts the faults. */
-#define SLACK_MS 100                   /* between the cluster's time and the true one */
-#define NOTICED_S 12u
+#define NODES_COUNT GATEWAYS_MAX_COUNT  /* Each has a gateway beside it. */
+#define COMMANDS_COUNT 25u              /* between two faults */
+constexpr int64_t SESSION_MS = 400'000; /* It outlasts the faults. */
+constexpr int64_t SLACK_MS = 100;       /* between the cluster's time and the true one */
+constexpr uint64_t NOTICED_S = 12;
 #define PAGES_MAX_COUNT 40u
 #define FAILURES_COUNT 4u /* of reads; then no further page is served */
 #define KEY " " NAMES_SCENE

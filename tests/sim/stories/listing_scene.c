@@ -5,8 +5,8 @@
 #include "simulator/checkers/inventory.h"
 #include "simulator/names.h"
 
-#define NOTICED_S 10u /* Gossip has noticed a cut, or its end, after this time. */
-#define TTL_S 15u     /* It outlasts one such wait, and not two. */
+constexpr uint64_t NOTICED_S = 10; /* Gossip has noticed a cut, or its end, after this time. */
+constexpr uint64_t TTL_S = 15;     /* It outlasts one such wait, and not two. */
 
 typedef struct {
     sim_t *sim;

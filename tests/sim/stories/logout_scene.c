@@ -5,7 +5,7 @@
 #include "tests/sim/gateways/gateways.h"
 
 #define RACES_COUNT 30u
-#define HEAD_START_US 12000u /* It is about as long as a decided write takes. */
+constexpr uint64_t HEAD_START_US = 12'000; /* It is about as long as a decided write takes. */
 
 enum { PAGE, LOGOUT, CLIENTS_COUNT }; /* Each client has its own gateway. */
 typedef enum { WAITS, SERVED, REFUSED } call_state_t;

@@ -11,8 +11,8 @@
 
 #define REPLICAS 3u
 #define NODES_COUNT 8u
-#define DOWN_S 15u /* Gossip has found a node down after this time. */
-#define AHEAD_MS 7200000
+constexpr uint64_t DOWN_S = 15; /* Gossip has found a node down after this time. */
+constexpr uint64_t AHEAD_MS = 7'200'000;
 
 static void s_move (sim_t *sim, node_t *node, const char *machine)
 {

@@ -12,16 +12,16 @@
 #include "tests/sim/gateways/gateways.h"
 #include "tests/sim/workloads/scenario_changes.h"
 
-#define SECOND_US UINT64_C (1000000)
+constexpr uint64_t SECOND_US = 1'000'000;
 #define PAGES_COUNT 200u
 #define WORKERS_COUNT 6u
-#define VALUE_MAX_BYTES 50000u
-#define SMALL_BYTES 100u
+constexpr uint64_t VALUE_MAX_BYTES = 50'000;
+constexpr uint64_t SMALL_BYTES = 100;
 #define LINK_RATE 25u /* values a second */
 #define TIMES 4u
 #define SHOP_SHARE 5u
-#define WARM_S 3u
-#define WATCH_S 8u
+constexpr uint64_t WARM_S = 3;
+constexpr uint64_t WATCH_S = 8;
 #define SERVED_PERCENT 95u
 #define GOODPUT_PERCENT 70u
 

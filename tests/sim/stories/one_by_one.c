@@ -14,14 +14,15 @@
 #include "tests/sim/gateways/gateways.h"
 
 #define KEYS_COUNT 16u
-#define LONG_TTL_S 100000u
+constexpr uint64_t LONG_TTL_S = 100'000;
 #define ROUNDS_COUNT 2u
-#define CALLS_COUNT 60u /* of one phase */
-#define NOTICED_S 12u   /* Nodes and gateways have noticed a failure after this time. */
-#define AWAY_US 100000000u
-#define BEHIND_US 120000000u /* far beyond the time for which a returned node is ranked last */
-#define CALL_MS 2000u        /* No call takes longer, so an end is at most so much later. */
-#define TEXT_BYTES 96u
+#define CALLS_COUNT 60u            /* of one phase */
+constexpr uint64_t NOTICED_S = 12; /* Nodes and gateways have noticed a failure after this time. */
+constexpr uint64_t AWAY_US = 100'000'000;
+/* This is far beyond the time for which a returned node is ranked last. */
+constexpr uint64_t BEHIND_US = 120'000'000;
+constexpr uint64_t CALL_MS = 2'000; /* No call takes longer, so an end is at most so much later. */
+constexpr uint64_t TEXT_BYTES = 96;
 
 /*  These keys get histories that random calls seldom make. No random call touches them. */
 enum { KEY_COUNTER = KEYS_COUNT, KEY_CART, KEY_SESSION, KEY_MIXED, ALL_KEYS_COUNT };

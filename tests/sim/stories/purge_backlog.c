@@ -5,14 +5,16 @@
 #include "simulator/names.h"
 #include "store/record.h"
 
-#define SECOND_US 1000000u
+constexpr uint64_t SECOND_US = 1'000'000;
 #define KEYS_COUNT 3000u /* of the backlog; the clients' keys have higher numbers */
 #define FILL_RATE 500u   /* writes a second */
 #define CLIENT_RATE 60u  /* requests a second, so that each node measures its clients' latency */
 #define WRITE_ONE_IN 5u
-#define IDLE_S 180u    /* The keys have been expired for a minute when the purges begin. */
+/* The keys have been expired for a minute when the purges begin. */
+constexpr uint64_t IDLE_S = 180;
 #define LEAST_RATE 80u /* keys a second, as disk-space.md promises beside clients */
-#define YIELDING_S 2u /* Beside clients, most keys are still there so long after the first purge. */
+/* Beside clients, most keys are still there so long after the first purge. */
+constexpr uint64_t YIELDING_S = 2;
 
 typedef struct {
     uint32_t expired; /* records with a value */

@@ -13,12 +13,14 @@
 #include "simulator/sim_node.h"
 #include "tests/sim/workloads/scenario_changes.h"
 
-#define PASS_S 20u                                       /* longer than a pass of the search */
-#define PURGE_S (LIMIT_PURGE_AGE_MS / 1000 + 2 * PASS_S) /* A purge has ended by then. */
-#define LATE_S 24u /* A frame is so late, and still younger than LIMIT_MESSAGE_AGE_MS. */
-#define DOWN_S 8u  /* Gossip has found a node down after this time. */
-#define ALONE_S 5u /* A node that no member confirms serves by then. */
-#define HOUR_MS INT64_C (3600000)
+constexpr uint64_t PASS_S = 20; /* longer than a pass of the search */
+/* A purge has ended by then. */
+constexpr uint64_t PURGE_S = LIMIT_PURGE_AGE_MS / 1'000 + 2 * PASS_S;
+/* A frame is so late, and still younger than LIMIT_MESSAGE_AGE_MS. */
+constexpr uint64_t LATE_S = 24;
+constexpr uint64_t DOWN_S = 8;  /* Gossip has found a node down after this time. */
+constexpr uint64_t ALONE_S = 5; /* A node that no member confirms serves by then. */
+constexpr int64_t HOUR_MS = 3'600'000;
 
 static bool s_plan (scenario_t *plan, uint32_t nodes, void (*play) (sim_t *sim))
 {

@@ -6,8 +6,8 @@
 #include "simulator/checkers/inventory.h"
 #include "simulator/names.h"
 
-#define DOWN_S 10u      /* Gossip has found a node down, or up again, after this time. */
-#define LARGE_BYTES 24u /* Each state with a field is large then. */
+constexpr uint64_t DOWN_S = 10; /* Gossip has found a node down, or up again, after this time. */
+constexpr uint64_t LARGE_BYTES = 24; /* Each state with a field is large then. */
 
 /*  Gets the field `old` so often that the node keeps the key's state. Returns the last status. */
 static status_t s_read_often (sim_t *sim, const node_t *node)

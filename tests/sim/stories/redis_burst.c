@@ -14,14 +14,14 @@
 #include "tests/sim/gateways/gateways.h"
 #include "tests/sim/workloads/scenario_changes.h"
 
-#define SECOND_US UINT64_C (1000000)
+constexpr uint64_t SECOND_US = 1'000'000;
 #define GATEWAYS_COUNT 3u
 #define FIRST_WORKERS_COUNT 48u /* They measure the capacity. */
 #define WORKERS_MAX_COUNT 8192u /* Higher numbers are visitors, who send one command. */
 #define FIRST_BUYER 65536u      /* From this number on, they are the clients of the sale. */
 #define LIGHT_SHARE 5u          /* A light load is this share of the capacity. */
 #define ARTICLES_COUNT 4u       /* Their keys have the lowest numbers. */
-#define SALE_US (8 * SECOND_US)
+constexpr uint64_t SALE_US = 8 * SECOND_US;
 #define SALE_PERCENT 10u /* of the capacity */
 #define NUMBERS_COUNT 4096u
 

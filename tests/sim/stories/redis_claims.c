@@ -9,8 +9,9 @@
 #include "tests/sim/checkers/redis_model.h"
 #include "tests/sim/gateways/gateways.h"
 
-#define NOTICED_S 12u /* Nodes and gateways have noticed a cut, or its end, after this time. */
-#define REPLY_S 40u
+/* Nodes and gateways have noticed a cut, or its end, after this time. */
+constexpr uint64_t NOTICED_S = 12;
+constexpr uint64_t REPLY_S = 40;
 #define ROUNDS_COUNT 2u /* of each phase */
 
 typedef enum { HEALTHY, JUST_CUT, NOTICED, HEALED, PHASES_COUNT } phase_t;

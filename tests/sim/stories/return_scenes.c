@@ -11,11 +11,12 @@
 #include "simulator/sim_node.h"
 #include "tests/sim/gateways/gateways.h"
 
-#define NOTICED_S 12u /* Nodes and gateways have noticed a failure, or its end, after this time. */
-#define AWAY_US 40000000u /* The writes without the owners take less. */
+/* Nodes and gateways have noticed a failure, or its end, after this time. */
+constexpr uint64_t NOTICED_S = 12;
+constexpr uint64_t AWAY_US = 40'000'000; /* The writes without the owners take less. */
 #define KEYS_COUNT 24u
 #define SPARE_COUNT 2u /* further keys, which no read repairs */
-#define TEXT_BYTES 64u
+constexpr uint64_t TEXT_BYTES = 64;
 
 typedef enum {
     VERB_SET,

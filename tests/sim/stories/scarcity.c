@@ -15,15 +15,15 @@
 #include "tests/sim/gateways/gateways.h"
 #include "tests/sim/workloads/scenario_changes.h"
 
-#define SECOND_US UINT64_C (1000000)
+constexpr uint64_t SECOND_US = 1'000'000;
 #define GATEWAYS_COUNT 3u
-#define RECORD_BYTES 150u /* that a write needs beside its value */
+constexpr uint64_t RECORD_BYTES = 150; /* that a write needs beside its value */
 /* A link takes at least this much a second for each member. Gossip and pings grow with the members,
  * while each one's share of the writes shrinks, so they would leave no room for small values. */
-#define MEMBER_LINK_BYTES 3000u
-#define PATIENCE_US (4 * SECOND_US)
-#define HALF_US (5 * SECOND_US) /* of the burst */
-#define BUSY_PERCENT 80u        /* of its time, in which the short resource can do useful work */
+constexpr uint64_t MEMBER_LINK_BYTES = 3'000;
+constexpr uint64_t PATIENCE_US = 4 * SECOND_US;
+constexpr uint64_t HALF_US = 5 * SECOND_US; /* of the burst */
+#define BUSY_PERCENT 80u /* of its time, in which the short resource can do useful work */
 #define TIMES 3u
 #define GOODPUT_PERCENT 70u
 #define LIGHT_PERCENT 30u
@@ -188,7 +188,8 @@ static void s_limit (sim_t *sim)
 {
     const scarcity_t *self = s_self (sim);
     scenario_t *plan = &sim->plan;
-    uint32_t bytes = (s_sizes[self->size].bytes + RECORD_BYTES) * s_sizes[self->size].rate;
+    uint32_t bytes =
+        (s_sizes[self->size].bytes + (uint32_t) RECORD_BYTES) * s_sizes[self->size].rate;
     uint32_t share = s_largest_share (sim, bytes);
     if (self->resource == SHORT_CPU) {
         plan->cpu_bytes = 3 * share;
@@ -199,7 +200,7 @@ static void s_limit (sim_t *sim)
         plan->uplink_bytes = bytes / GATEWAYS_COUNT;
     else {
         plan->on[FAULT_SLOW_LINK] = true;
-        plan->link_bytes = MAX (3 * share, (uint32_t) plan->nodes_count * MEMBER_LINK_BYTES);
+        plan->link_bytes = MAX (3 * share, (uint32_t) (plan->nodes_count * MEMBER_LINK_BYTES));
         plan->queue_bytes = LIMIT_PEER_BYTES;
     }
 }

@@ -19,9 +19,9 @@
 #include "tests/sim/workloads/scenario_changes.h"
 #include "tests/sim/workloads/side_requests.h"
 
-#define CONNECTION_BYTES 7u /* Each kind of client has another length. */
+constexpr uint64_t CONNECTION_BYTES = 7; /* Each kind of client has another length. */
 #define CALLS_COUNT 512u
-#define NOTICED_S 8u /* Gossip has found a node that has started after this time. */
+constexpr uint64_t NOTICED_S = 8; /* Gossip has found a node that has started after this time. */
 
 typedef struct {
     scene_call_t calls[CALLS_COUNT];

@@ -10,11 +10,14 @@
 #include "tests/sim/workloads/sim_keys.h"
 #include "user_operator.h"
 
-#define OWN_BYTES 1u /* the size of the operator's connection id */
-#define ANSWER_US 2000000u
-#define NOTICE_US 10000000u  /* for a node that has gone back to learn of the change */
-#define FAULTS_US 60000000u  /* Faults stop after `secret finish` has failed for this long. */
-#define FINISH_US 240000000u /* The run fails if the command has not succeeded by this time. */
+constexpr uint64_t OWN_BYTES = 1; /* the size of the operator's connection id */
+constexpr uint64_t ANSWER_US = 2'000'000;
+/* The wait for a node that has gone back to learn of the change. */
+constexpr uint64_t NOTICE_US = 10'000'000;
+/* Faults stop after `secret finish` has failed for this long. */
+constexpr uint64_t FAULTS_US = 60'000'000;
+/* The run fails if the command has not succeeded by this time. */
+constexpr uint64_t FINISH_US = 240'000'000;
 
 static bool s_one_in (sim_t *sim, unsigned count)
 {

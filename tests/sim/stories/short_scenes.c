@@ -6,10 +6,11 @@
 #include "simulator/clocks.h"
 #include "simulator/sim_node.h"
 
-#define QUIET_S 12u /* After this time, no node counts as down or late, and no key as contested. */
+/* After this time, no node counts as down or late, and no key as contested. */
+constexpr uint64_t QUIET_S = 12;
 #define TRIES_COUNT 20u /* By chance, an owner may be the slow one in several writes. */
-#define RIVAL_US 20000u /* A rival has its promises after this time. */
-#define SECOND_US UINT64_C (1000000)
+constexpr uint64_t RIVAL_US = 20'000; /* A rival has its promises after this time. */
+constexpr uint64_t SECOND_US = 1'000'000;
 
 typedef bool (holds_fn) (const message_t *message);
 

@@ -6,9 +6,9 @@
 #include "simulator/settle.h"
 #include "simulator/sick_node.h"
 
-#define SECOND_US UINT64_C (1000000)
-#define NAMED_S 60u
-#define CLEARED_S 15u
+constexpr uint64_t SECOND_US = 1'000'000;
+constexpr uint64_t NAMED_S = 60;
+constexpr uint64_t CLEARED_S = 15;
 
 /*  Returns true if the status of member `asked` names a shard of `sick`, which may be NULL. */
 static bool s_names (sim_t *sim, size_t asked, const node_t *sick)

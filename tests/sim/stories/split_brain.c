@@ -12,7 +12,7 @@
 #include "simulator/operator.h"
 #include "tests/sim/workloads/scenario_changes.h"
 
-#define LATE_US 8000000u /* the longest delay between the two operators */
+constexpr uint64_t LATE_US = 8'000'000; /* the longest delay between the two operators */
 
 typedef struct {
     unsigned side;       /* the nodes of one side, as bits */

@@ -6,11 +6,12 @@
 #include "simulator/names.h"
 #include "simulator/network.h"
 
-#define PASS_S 20u /* longer than a pass of the search */
-#define LATE_S 27u /* A frame is so late, and still younger than LIMIT_MESSAGE_AGE_MS. */
-#define DOWN_S 8u  /* Gossip has found a node down after this time. */
-#define DAY_MS INT64_C (86400000)
-#define WAIT_S (LIMIT_PURGE_WAIT_MS / 1000)
+constexpr uint64_t PASS_S = 20; /* longer than a pass of the search */
+/* A frame is so late, and still younger than LIMIT_MESSAGE_AGE_MS. */
+constexpr uint64_t LATE_S = 27;
+constexpr uint64_t DOWN_S = 8; /* Gossip has found a node down after this time. */
+constexpr int64_t DAY_MS = 86'400'000;
+constexpr uint64_t WAIT_S = LIMIT_PURGE_WAIT_MS / 1'000;
 
 static bool s_plan (scenario_t *plan, uint32_t nodes, void (*play) (sim_t *sim))
 {

@@ -14,15 +14,15 @@
 
 /*  Each kind of client has another length. The first byte counts a gateway's requests, and the node
  *  takes it for flags. It is 0 if no reply is awaited. */
-#define CONNECTION_BYTES 6u
+constexpr uint64_t CONNECTION_BYTES = 6;
 #define GATEWAYS_COUNT 5u
-#define MS_US UINT64_C (1000)
-#define KEEP_US (80 * MS_US)
-#define DEATH_US (600 * MS_US)
-#define LOSS_US (40 * MS_US)
-#define LOSSES_APART_US (400 * MS_US) /* So a gateway loses no two renewals in a row. */
-#define FREEZE_US (2000 * MS_US)
-#define ASK_MS 4000u
+constexpr uint64_t MS_US = 1'000;
+constexpr uint64_t KEEP_US = 80 * MS_US;
+constexpr uint64_t DEATH_US = 600 * MS_US;
+constexpr uint64_t LOSS_US = 40 * MS_US;
+constexpr uint64_t LOSSES_APART_US = 400 * MS_US; /* So a gateway loses no two renewals in a row. */
+constexpr uint64_t FREEZE_US = 2'000 * MS_US;
+constexpr uint64_t ASK_MS = 4'000;
 #define DEATHS_ONE_IN 12u
 
 typedef enum { RESTS, ASKS, READS, WRITES } activity_t;

@@ -4,7 +4,7 @@
 #include "scene.h"
 #include "simulator/network.h"
 
-#define DOWN_S 10u /* Gossip has found a node down, or up again, after this time. */
+constexpr uint64_t DOWN_S = 10; /* Gossip has found a node down, or up again, after this time. */
 
 static void s_delete_field (sim_t *sim, const node_t *node, const char *name)
 {

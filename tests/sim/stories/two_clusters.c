@@ -13,8 +13,9 @@
 #include "wrong_folders.h"
 
 #define PRODUCTION_COUNT 3u
-#define STAGING 3u   /* the index of its first node */
-#define SETTLE_S 15u /* Reports have begun or ended after this time, and slots are rebuilt. */
+#define STAGING 3u /* the index of its first node */
+/* Reports have begun or ended after this time, and slots are rebuilt. */
+constexpr uint64_t SETTLE_S = 15;
 
 /*  Checks a founding, and tells a founder that its seed is connected, as the transport does. Other
  *  stories have no seed that is connected and cannot answer. */

@@ -3,7 +3,7 @@
 
 #include "scene.h"
 
-#define DOWN_S 10u /* Gossip has found a node down, or up again, after this time. */
+constexpr uint64_t DOWN_S = 10; /* Gossip has found a node down, or up again, after this time. */
 
 /*  Cuts off the nodes in the list, which ends with NULL, and joins all others. */
 static void s_cut_only (sim_t *sim, const node_t *const *nodes)

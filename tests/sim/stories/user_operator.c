@@ -11,8 +11,8 @@
 #include "tests/sim/workloads/scenario_changes.h"
 #include "tests/sim/workloads/sim_keys.h"
 
-#define PAUSE_US 500000u /* the mean time between two changes */
-#define RECENT_COUNT 4u  /* Most changes go to this many recent users, so that they conflict. */
+constexpr uint64_t PAUSE_US = 500'000; /* the mean time between two changes */
+#define RECENT_COUNT 4u /* Most changes go to this many recent users, so that they conflict. */
 
 bool user_operator_plan (scenario_t *plan)
 {

@@ -12,8 +12,8 @@
 #include "simulator/sim_node.h"
 #include "tests/sim/workloads/scenario_changes.h"
 
-#define DOWN_S 10u        /* Gossip has found a node down, or up again, after this time. */
-#define FORGETS_COUNT 40u /* more than the revisions that a key keeps */
+constexpr uint64_t DOWN_S = 10; /* Gossip has found a node down, or up again, after this time. */
+#define FORGETS_COUNT 40u       /* more than the revisions that a key keeps */
 
 /* ---- promises ---- */
 

@@ -11,15 +11,16 @@
 #include "simulator/names.h"
 #include "tests/sim/gateways/gateways.h"
 
-#define SECOND_US UINT64_C (1000000)
-#define TICK_US UINT64_C (100000)
+constexpr uint64_t SECOND_US = 1'000'000;
+constexpr uint64_t TICK_US = 100'000;
 #define VISITORS_COUNT 20u
 #define CLIENTS_COUNT 16384u
 #define WORKERS_COUNT 16u /* They measure the capacity. */
-#define BURST_US (14 * SECOND_US)
-#define SETTLED_US (9 * SECOND_US) /* From then on, clients leave as fast as the excess comes. */
-#define CLIENT_TIMEOUT_US (5 * SECOND_US)
-#define GATEWAY_TIMEOUT_US (3 * SECOND_US)
+constexpr uint64_t BURST_US = 14 * SECOND_US;
+/* From then on, clients leave as fast as the excess comes. */
+constexpr uint64_t SETTLED_US = 9 * SECOND_US;
+constexpr uint64_t CLIENT_TIMEOUT_US = 5 * SECOND_US;
+constexpr uint64_t GATEWAY_TIMEOUT_US = 3 * SECOND_US;
 #define GOODPUT_PERCENT 60u
 
 typedef enum { STALL_PROCESS, STALL_REPLICA, STALL_DISK, STALLS_COUNT } stall_t;

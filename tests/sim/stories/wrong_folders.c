@@ -13,9 +13,9 @@
 #include "simulator/sim_node.h"
 #include "tests/sim/workloads/scenario_changes.h"
 
-#define BOOT_US 3000000u   /* Machines start within this time. */
-#define WRONG_US 15000000u /* They run on the wrong folders for this long. */
-#define NEWS_US 10000000u  /* All members learn of a new process within this time. */
+constexpr uint64_t BOOT_US = 3'000'000;   /* Machines start within this time. */
+constexpr uint64_t WRONG_US = 15'000'000; /* They run on the wrong folders for this long. */
+constexpr uint64_t NEWS_US = 10'000'000;  /* All members learn of a new process within this time. */
 
 /*  A shelf keeps a member's own folder and settings while its machine runs on wrong ones. */
 typedef struct {

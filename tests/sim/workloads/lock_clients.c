@@ -16,9 +16,11 @@
 
 #define CLIENTS_COUNT 4u
 #define TRIES_MAX 5u
-#define RESEND_US 30000000u /* After this time, a purge may have removed the first try. */
-#define TTL_MS 3000u
-#define CONNECTION_BYTES 4u /* The longer connection ids are those of random_clients.h. */
+/* After this time, a purge may have removed the first try. */
+constexpr uint64_t RESEND_US = 30'000'000;
+constexpr uint64_t TTL_MS = 3'000;
+/* The longer connection ids are those of random_clients.h. */
+constexpr uint64_t CONNECTION_BYTES = 4;
 
 typedef enum { USE_LOCK, USE_MIXED, USE_LEASE, USES } use_t;
 typedef enum { CALL_DECIDED, CALL_STRICT, CALL_INSPECT, CALL_WRITE } call_kind_t;

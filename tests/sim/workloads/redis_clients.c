@@ -19,17 +19,18 @@
 #include "tests/sim/checkers/one_redis.h"
 #include "tests/sim/gateways/gateways.h"
 
-#define BURST_COUNT 3u      /* commands of each client */
-#define CONNECTION_BYTES 5u /* Each kind of client has another length. */
-#define STRIKES_ONE_IN 48u  /* So many commands begin between two faults of gateways. */
-#define PAUSE_MAX_US 5000000u
-#define STALL_MAX_US 12000000u /* of all nodes at once */
-#define REPLY_MAX_US 60000000u /* after the faults */
-#define PIPELINE_COUNT 16u     /* So many commands make a gateway treat them as a pipeline. */
-#define PATIENCE_MIN_US 400u   /* of a client that hangs up; its commands have arrived by then */
-#define PATIENCE_MAX_US 8000000u
+#define BURST_COUNT 3u                   /* commands of each client */
+constexpr uint64_t CONNECTION_BYTES = 5; /* Each kind of client has another length. */
+#define STRIKES_ONE_IN 48u /* So many commands begin between two faults of gateways. */
+constexpr uint64_t PAUSE_MAX_US = 5'000'000;
+constexpr uint64_t STALL_MAX_US = 12'000'000; /* of all nodes at once */
+constexpr uint64_t REPLY_MAX_US = 60'000'000; /* after the faults */
+#define PIPELINE_COUNT 16u /* So many commands make a gateway treat them as a pipeline. */
+/* The patience of a client that hangs up; its commands have arrived by then. */
+constexpr uint64_t PATIENCE_MIN_US = 400;
+constexpr uint64_t PATIENCE_MAX_US = 8'000'000;
 /*  A gateway may stand still for nearly its time-out of 3 s, before that of a command begins. */
-#define ABANDONED_US (2 * 3000000u + SIM_SLACK_US)
+constexpr uint64_t ABANDONED_US = 2 * 3'000'000 + SIM_SLACK_US;
 
 /*  A command that a gateway has yet to answer. */
 typedef struct open_command {

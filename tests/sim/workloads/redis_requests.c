@@ -2,9 +2,9 @@
 #include "redis_requests.h"
 
 #define TYPES (REDIS_STRING | REDIS_HASH | REDIS_SET_TYPE | REDIS_ZSET)
-#define TTL_MIN_MS 5u
-#define TTL_MAX_MS 40000u    /* of a key that expires under the load, or soon after it */
-#define TTL_LONG_MS 86400000 /* of a key that outlasts the run */
+constexpr uint64_t TTL_MIN_MS = 5;
+constexpr uint64_t TTL_MAX_MS = 40'000; /* of a key that expires under the load, or soon after it */
+constexpr int64_t TTL_LONG_MS = 86'400'000; /* of a key that outlasts the run */
 
 #define PICK(rng, list) (list)[rng_below (rng, sizeof (list) / sizeof *(list))]
 

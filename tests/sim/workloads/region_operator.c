@@ -1,6 +1,8 @@
 /*  region_operator.c - see region_operator.h. */
 #include "region_operator.h"
 
+#include <inttypes.h>
+
 #include "lock_clients.h"
 #include "redis_clients.h"
 #include "scenario_changes.h"
@@ -14,11 +16,11 @@
 #include "tests/sim/checkers/lags.h"
 #include "tests/sim/checkers/region_loss.h"
 
-#define STEP_US 500000ull
+constexpr uint64_t STEP_US = 500'000;
 #define BACKLOG_STEP 6u
-#define SPREAD_US 300000000u
-#define REPLACE_US 40000000u
-#define SEESAW_US 6000000u /* Gossip finds a region down within this time. */
+constexpr uint64_t SPREAD_US = 300'000'000;
+constexpr uint64_t REPLACE_US = 40'000'000;
+constexpr uint64_t SEESAW_US = 6'000'000; /* Gossip finds a region down within this time. */
 
 typedef struct {
     uint64_t seesaw_us; /* With REGIONS_SEESAW, the next cut or request is due at this time. */
@@ -186,8 +188,9 @@ static bool s_replace (sim_t *sim, operator_command_t *command)
     }
     bool late = sim->now_us > node->lost_us + REPLACE_US;
     if (late)
-        sim_fail (sim, "near-rebuild", "node%zu is not rebuilt %u s after it lost its disk",
-                  node->index + 1, REPLACE_US / 1000000);
+        sim_fail (sim, "near-rebuild",
+                  "node%zu is not rebuilt %" PRIu64 " s after it lost its disk", node->index + 1,
+                  REPLACE_US / 1000000);
     else if (!s_is_rebuilt (sim, node))
         return false;
     faults_cut_region (sim, node, 0);

@@ -4,7 +4,8 @@
 #include <assert.h>
 #include <string.h>
 
-#define OPERATION_US 66667u /* the mean time between two operations after scenario_pace */
+/* The mean time between two operations after scenario_pace. */
+constexpr uint64_t OPERATION_US = 66'667;
 
 /*  Returns the workload's index in the plan, or `workloads_count` if it has none. */
 static size_t s_find (const scenario_t *self, const workload_t *workload)

@@ -17,7 +17,7 @@
 
 #define TRIES_MAX 5u
 #define COMMON_COUNT 2u
-#define LONG_TTL_MS (LIMIT_TTL_S * 500ull) /* beyond the error of any clock */
+constexpr uint64_t LONG_TTL_MS = LIMIT_TTL_S * 500ull; /* beyond the error of any clock */
 
 typedef enum { USE_COUNT, USE_SESSION, USE_CART, USES } use_t;
 

@@ -10,7 +10,8 @@
 #define NODE_KEY "0123456789012345678901234567890123456789"
 #define NEW_ROW_KEY "thirty-two bytes that sign rows."
 #define FORMER_ROW_KEY "the key of rows before a change."
-#define REBIND_US 300000u /* When a node binds a new key, its links are down for up to this long. */
+/* When a node binds a new key, its links are down for up to this long. */
+constexpr uint64_t REBIND_US = 300'000;
 
 message_t *sim_keys_read (const sim_t *sim, const node_t *node)
 {

@@ -14,7 +14,7 @@
 #include "tests/sim/checkers/tokens.h"
 
 /*  A connection id of this size is a client with the former key. All others are operators. */
-#define SIM_KEYS_FORMER_BYTES 2u
+constexpr uint64_t SIM_KEYS_FORMER_BYTES = 2;
 
 /*  Returns the `access` message for the node's file of secrets, or NULL if it has no secret. */
 message_t *sim_keys_read (const sim_t *sim, const node_t *node);

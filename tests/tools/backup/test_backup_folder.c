@@ -15,8 +15,8 @@
 
 #define KEYS 6u
 #define ROUNDS 160u
-#define HOUR_MS UINT64_C (3600000)
-#define KEEP_MS (72 * HOUR_MS)
+constexpr uint64_t HOUR_MS = 3'600'000;
+constexpr uint64_t KEEP_MS = 72 * HOUR_MS;
 
 typedef struct {
     uint8_t values[KEYS]; /* 0: deleted. Even keys have a large field besides, and get diffs. */

@@ -2,7 +2,7 @@
 #include "tests/tools/cases.h"
 #include "tools/backup/text/csv_reader.h"
 
-#define ROW_BYTES 64u
+constexpr uint64_t ROW_BYTES = 64;
 
 /*  Notes each row as the entries that it stands for, after its line. */
 static void s_note_row (const text_record_t *row, const entry_layout_t *layout)

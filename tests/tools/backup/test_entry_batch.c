@@ -2,8 +2,8 @@
 #include "tests/tools/cases.h"
 #include "tools/backup/text/entry_batch.h"
 
-#define NOW_MS 1800000000000
-#define ROOM_BYTES 4096u
+constexpr uint64_t NOW_MS = 1'800'000'000'000;
+constexpr uint64_t ROOM_BYTES = 4096;
 
 /*  The key has a count of 10, and a field `f` with a count of 100. A semicolon ends a write. */
 static void s_write_with (const char *members, size_t room_bytes)

@@ -2,7 +2,7 @@
 #include "tests/tools/cases.h"
 #include "tools/backup/text/json_reader.h"
 
-#define RECORD_BYTES 32u
+constexpr uint64_t RECORD_BYTES = 32;
 
 /*  Notes each record without white space, after its line and its place in an array. */
 static void s_read (const char *text)

@@ -3,7 +3,7 @@
 #include "tools/backup/restore/moment_text.h"
 #include "tools/common/timestamp.h"
 
-#define NOW_MS UINT64_C (1896091200000)
+constexpr uint64_t NOW_MS = 1'896'091'200'000;
 
 static void s_parse (const char *text)
 {

@@ -5,7 +5,7 @@
 #include "messages/memory.h"
 #include "tools/backup/redis/move_table.h"
 
-#define NOW_MS 1000000u
+constexpr uint64_t NOW_MS = 1'000'000;
 
 /*  Plans a string, or its absence if `value` is NULL. Notes it if it is due, and returns that. */
 static bool s_copy (move_table_t *table, const char *name, const char *value, uint64_t ends_ms,

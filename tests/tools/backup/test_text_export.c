@@ -3,8 +3,8 @@
 #include "tests/tools/cases.h"
 #include "tools/backup/text/text_export.h"
 
-#define NOW_MS 1800000000000
-#define LATER_MS 1896091200000
+constexpr uint64_t NOW_MS = 1'800'000'000'000;
+constexpr uint64_t LATER_MS = 1'896'091'200'000;
 #define LATER "2030-01-31T12:00:00...Z"
 #define HEADER "key,value,base64,field,count,expires,key_base64,field_base64,key_expires\r\n"
 

@@ -15,7 +15,7 @@
 #define KEYS 2u
 #define WRITES 32u /* Each has a bit. */
 #define LOG_COUNT 5u
-#define POLL_MS (TRACKER_WINDOW_MS / 2)
+constexpr uint64_t POLL_MS = TRACKER_WINDOW_MS / 2;
 
 typedef struct {
     uint32_t seen, live;

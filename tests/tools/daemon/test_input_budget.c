@@ -8,7 +8,7 @@
 #include "tools/daemon/input_budget.h"
 #include "tools/daemon/zmtp_scanner.h"
 
-#define MEMORY_BYTES (128u << 20) /* so the budget is INPUT_BUDGET_MIN_BYTES */
+constexpr uint64_t MEMORY_BYTES = 128 << 20; /* so the budget is INPUT_BUDGET_MIN_BYTES */
 #define FEED(link, text) s_feed (link, text, sizeof text - 1)
 #define LARGE_HEAD "\2\0\0\0\0\0\x10\0\0" /* of 1 MiB */
 

@@ -12,7 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#define WAIT_S 60 /* only a lost signal takes so long */
+constexpr int64_t WAIT_S = 60; /* only a lost signal takes so long */
 #define ROUNDS 5000
 
 typedef enum { BY_PPOLL, BY_POLL, BY_EPOLL, BY_POLL_CHK, BY_PPOLL_CHK, BY_COUNT } wait_t;

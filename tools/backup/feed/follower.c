@@ -8,11 +8,13 @@
 #include "core/key/contents.h"
 #include "tools/common/cleanup.h"
 
-#define POLL_US 5000000u    /* Polls at this interval keep the change logs from overflowing. */
-#define ROUND_US 20000000u  /* After this time, a round leaves its unread keys to the next one. */
-#define LOOK_US 100000u     /* between two checks of `stop` */
-#define PACE_US 500u        /* the max pause after a bundle, for each read in it */
-#define WAITING_COUNT 4000u /* A pass pauses while this many keys wait to be read. */
+/* Polls at this interval keep the change logs from overflowing. */
+constexpr uint64_t POLL_US = 5'000'000;
+/* After this time, a round leaves its unread keys to the next one. */
+constexpr uint64_t ROUND_US = 20'000'000;
+constexpr uint64_t LOOK_US = 100'000; /* between two checks of `stop` */
+constexpr uint64_t PACE_US = 500;     /* the max pause after a bundle, for each read in it */
+#define WAITING_COUNT 4000u           /* A pass pauses while this many keys wait to be read. */
 
 /*  This state paces the requests of one round. */
 typedef struct {

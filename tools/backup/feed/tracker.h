@@ -17,8 +17,8 @@
 #include "tools/backup/shared/key_table.h"
 #include "messages/codec.h"
 
-#define TRACKER_WINDOW_MS LIMIT_MESSAGE_AGE_MS
-#define TRACKER_PASS_MS 86400000u
+constexpr uint64_t TRACKER_WINDOW_MS = LIMIT_MESSAGE_AGE_MS;
+constexpr uint64_t TRACKER_PASS_MS = 86'400'000;
 
 typedef struct {
     char *name;

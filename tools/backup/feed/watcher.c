@@ -1,11 +1,12 @@
 /*  watcher.c - see watcher.h. */
 #include "watcher.h"
 
-#define EVERY_MS 200u
+constexpr uint64_t EVERY_MS = 200;
 #define SMALL_KEYS_COUNT 100000u /* A node of a small cluster has at most this many keys ... */
-#define SMALL_BYTES (64u << 20)  /* ... and bytes. */
-#define HEARTBEAT_ROUNDS 10u     /* Only a write to the stream shows that its reader has gone. */
-#define REFUSED_MS 10000u        /* A node that starts may refuse tokens for a shorter time. */
+constexpr uint64_t SMALL_BYTES = 64 << 20; /* ... and bytes. */
+#define HEARTBEAT_ROUNDS 10u /* Only a write to the stream shows that its reader has gone. */
+/* A node that starts may refuse tokens for a shorter time. */
+constexpr uint64_t REFUSED_MS = 10'000;
 
 static int s_print (void *argument, bytes_t key, const whole_key_t *read)
 {

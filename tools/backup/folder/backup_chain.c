@@ -8,7 +8,7 @@
 #include "messages/memory.h"
 #include "tools/common/cleanup.h"
 
-#define RECORD_BYTES 7u /* of its kind and sizes */
+constexpr uint64_t RECORD_BYTES = 7; /* of its kind and sizes */
 
 typedef struct {
     backup_folder_t *folder;

@@ -17,7 +17,8 @@
 #include "tools/backup/shared/key_table.h"
 #include "round_file.h"
 
-#define BACKUP_FOLDER_SKEW_MS 10000 /* A clock that is further off the cluster's gets a warning. */
+/* A clock that is further off the cluster's gets a warning. */
+constexpr int64_t BACKUP_FOLDER_SKEW_MS = 10'000;
 
 typedef struct backup_file {
     /* Without a tail, this has only what the name says, and `ended` is that of an earlier round.

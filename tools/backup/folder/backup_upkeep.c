@@ -8,9 +8,9 @@
 #include "store/thread_limit.h"
 #include "tools/cli/command.h"
 
-#define THINNING_MS 60000u  /* between two runs of the thinning */
-#define SCRUB_MIN_MS 10000u /* between two scrubs */
-#define SCRUB_MAX_MS 86400000u
+constexpr uint64_t THINNING_MS = 60'000;  /* between two runs of the thinning */
+constexpr uint64_t SCRUB_MIN_MS = 10'000; /* between two scrubs */
+constexpr uint64_t SCRUB_MAX_MS = 86'400'000;
 #define SCRUB_PAUSES 100u /* A pause is so many times as long as the scrub before it. */
 
 /*  Returns true if it has met damage. */

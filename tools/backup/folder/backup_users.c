@@ -8,7 +8,8 @@
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
-#define REFUSED_MS 600000u /* A cluster without a secret has no users, but may get one later. */
+/* A cluster without a secret has no users, but may get one later. */
+constexpr uint64_t REFUSED_MS = 600'000;
 #define REQUEST_ROWS_COUNT 64u
 
 static cw_status_t s_ask (answer_t *answer, cw_client_t *client, const char *action, bytes_t rows)

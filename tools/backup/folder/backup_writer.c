@@ -18,7 +18,7 @@
 #include "tools/common/print.h"
 #include "store/folder.h"
 
-#define OUTLINES_MAX_BYTES (UINT64_C (1) << 30)
+constexpr uint64_t OUTLINES_MAX_BYTES = 1 << 30;
 
 /*  Passes on the result of a function that has set errno and `why` if it failed. */
 static int s_note (backup_writer_t *self, int rc)

@@ -9,7 +9,8 @@
 #include "backup_folder.h"
 #include "tools/common/atomic_file.h"
 
-#define BACKUP_WRITER_OUTLINED_MIN_BYTES 192u /* A smaller state is always stored in full. */
+/* A smaller state is always stored in full. */
+constexpr uint64_t BACKUP_WRITER_OUTLINED_MIN_BYTES = 192;
 
 /*  The caller sets the first four fields, and zeroes the others. */
 typedef struct {

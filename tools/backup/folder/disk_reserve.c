@@ -10,7 +10,7 @@
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
-#define STEP_BYTES UINT64_C (65536) /* The size is a multiple of this. */
+constexpr uint64_t STEP_BYTES = 65'536; /* The size is a multiple of this. */
 
 static char *s_path (const char *folder)
 {

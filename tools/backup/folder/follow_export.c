@@ -24,10 +24,11 @@
 #include "tools/common/timestamp.h"
 #include "tools/cli/quantity.h"
 
-#define LATE_MS 10000u  /* A round that is overdue by this much follows a gap. */
-#define BEHIND_MS 1000u /* Two readings of the cluster's time may differ by this much. */
-#define TELL_MS 60000u  /* between two lines about a backup that stays incomplete */
-#define TOLERANCE_MS 250u
+constexpr uint64_t LATE_MS = 10'000; /* A round that is overdue by this much follows a gap. */
+/* Two readings of the cluster's time may differ by this much. */
+constexpr uint64_t BEHIND_MS = 1'000;
+constexpr uint64_t TELL_MS = 60'000; /* between two lines about a backup that stays incomplete */
+constexpr uint64_t TOLERANCE_MS = 250;
 #define METRIC "cartwheel_backup_complete_seconds"
 #define DAMAGE_METRIC "cartwheel_backup_damage_seconds"
 

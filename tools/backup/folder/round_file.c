@@ -18,8 +18,8 @@
 /*  A chunk is a head, a body and the body's checksum. These are the offsets in the head. */
 enum { HEAD_KIND = 3, HEAD_SIZE = 4, HEAD_NUMBER = 8, HEAD_CHECK = 12, HEAD_BYTES = 16 };
 enum { CHUNK_RECORDS = 'r', CHUNK_TAIL = 't' };
-#define CHECK_BYTES 8u
-#define NUMBER_BYTES 4u
+constexpr uint64_t CHECK_BYTES = 8;
+constexpr uint64_t NUMBER_BYTES = 4;
 
 /*  A record is a head, the key and the data. */
 enum { RECORD_KEY_SIZE = 1, RECORD_DATA_SIZE = 3, RECORD_HEAD_BYTES = 7 };
@@ -30,9 +30,10 @@ enum { RECORD_STATE, RECORD_DIFF };
 #define CHUNK_SHARE 32u
 #define CHUNK_MIN_RECORDS 16u
 #define CHUNK_MAX_RECORDS 256u
-#define CHUNK_FULL_BYTES 65536u /* A chunk ends with the record that reaches this size. */
-#define CHUNK_MAX_BYTES (LIMIT_STATE_BYTES + 2 * CHUNK_FULL_BYTES)
-#define SEARCH_BYTES 4096u /* A search for the next chunk reads so much at a time. */
+/* A chunk ends with the record that reaches this size. */
+constexpr uint64_t CHUNK_FULL_BYTES = 65'536;
+constexpr uint64_t CHUNK_MAX_BYTES = LIMIT_STATE_BYTES + 2 * CHUNK_FULL_BYTES;
+constexpr int64_t SEARCH_BYTES = 4096; /* A search for the next chunk reads so much at a time. */
 
 static const char s_damaged[] = "is damaged";
 static const char s_short[] = "is cut short or damaged";

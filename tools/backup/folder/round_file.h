@@ -15,7 +15,7 @@
 
 #include "tools/common/archive.h"
 
-#define ROUND_FILE_NAME_BYTES 80u
+constexpr uint64_t ROUND_FILE_NAME_BYTES = 80;
 
 typedef struct {
     bytes_t key;

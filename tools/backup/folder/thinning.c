@@ -13,10 +13,10 @@
 #include "messages/memory.h"
 #include "tools/common/cleanup.h"
 
-#define MINUTE_MS UINT64_C (60000)
-#define HOUR_MS (60 * MINUTE_MS)
-#define DAY_MS (24 * HOUR_MS)
-#define MINUTES_KEPT_MS (2 * DAY_MS)
+constexpr uint64_t MINUTE_MS = 60'000;
+constexpr uint64_t HOUR_MS = 60 * MINUTE_MS;
+constexpr uint64_t DAY_MS = 24 * HOUR_MS;
+constexpr uint64_t MINUTES_KEPT_MS = 2 * DAY_MS;
 #define SHIPPED_DELAYS \
     3u /* A copy lags by so many delays: one for its follower, two for slow merges. */
 

@@ -18,8 +18,8 @@
 
 #define PREFIX "users-"
 #define TIME_DIGITS 16u
-#define HASH_BYTES 8u
-#define FILE_MAX_BYTES (LIMIT_USER_ROWS_COUNT * (size_t) 1024)
+constexpr uint64_t HASH_BYTES = 8;
+constexpr uint64_t FILE_MAX_BYTES = LIMIT_USER_ROWS_COUNT * (size_t) 1024;
 #define TRIES_COUNT 3u /* A follower may replace its file between a listing and the read. */
 
 void users_file_clear (users_file_t *self)

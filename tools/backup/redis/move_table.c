@@ -3,7 +3,8 @@
 
 #define UNKNOWN 0u       /* No key with entries has this digest. */
 #define IDLE_COUNT 1024u /* Fewer idle rows are not worth a walk through a table. */
-#define DELAY_MS 10000u  /* A write that has waited makes its key expire late, by at most this. */
+/* A write that has waited makes its key expire late, by at most this. */
+constexpr uint64_t DELAY_MS = 10'000;
 
 typedef enum { LEFT_NOT, LEFT_UNSERVED, LEFT_REFUSED } left_t;
 

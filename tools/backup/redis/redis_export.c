@@ -8,9 +8,10 @@
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
-#define EVERY_MS 200u /* for which a round lists keys, and over which it spreads its reads */
-#define PAGE_BYTES (256u << 10) /* A page is written once its states have this size. */
-#define STUCK_TIMEOUTS 3u       /* Rounds without progress fail after this many times --timeout. */
+/* The time for which a round lists keys, and over which it spreads its reads. */
+constexpr uint64_t EVERY_MS = 200;
+constexpr uint64_t PAGE_BYTES = 256 << 10; /* A page is written once its states have this size. */
+#define STUCK_TIMEOUTS 3u /* Rounds without progress fail after this many times --timeout. */
 
 typedef struct {
     redis_move_t *move;

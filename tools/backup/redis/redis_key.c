@@ -12,8 +12,9 @@
 #include "tools/common/print.h"
 #include "tools/common/redis_layout.h"
 
-#define ROUNDING_MS 1000u /* The cluster keeps the expiry of a field in whole seconds. */
-#define FAR_MS ((uint64_t) REDIS_KEY_MAX_TTL_MS / 10 * 9)
+/* The cluster keeps the expiry of a field in whole seconds. */
+constexpr uint64_t ROUNDING_MS = 1'000;
+constexpr uint64_t FAR_MS = (uint64_t) REDIS_KEY_MAX_TTL_MS / 10 * 9;
 #define HASHED 0xffu /* the first byte of a label that has no name */
 
 const char *const redis_type_names[] = {"string", "hash", "set", "zset", "list", "stream", "other"};

@@ -9,11 +9,11 @@
 #include "tools/backup/text/entry.h"
 #include "tools/backup/shared/whole_key.h"
 
-#define REDIS_KEY_SLACK_MS 1000u /* Expiry times that differ by no more are equal. */
-#define REDIS_PAGE_KEYS 128u     /* A scan may bring a few more. */
-#define REDIS_KEY_LABEL_BYTES (1u + LIMIT_KEY_BYTES)
+constexpr uint64_t REDIS_KEY_SLACK_MS = 1'000; /* Expiry times that differ by no more are equal. */
+#define REDIS_PAGE_KEYS 128u                   /* A scan may bring a few more. */
+constexpr uint64_t REDIS_KEY_LABEL_BYTES = 1 + LIMIT_KEY_BYTES;
 /*  A later expiry is shortened to this. The minute allows for the clocks of the nodes. */
-#define REDIS_KEY_MAX_TTL_MS ((LIMIT_TTL_S - 60) * INT64_C (1000))
+constexpr int64_t REDIS_KEY_MAX_TTL_MS = (LIMIT_TTL_S - 60) * INT64_C (1'000);
 
 /*  The types of Redis. Those before REDIS_TYPE_LIST move. */
 typedef enum {

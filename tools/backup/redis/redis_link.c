@@ -21,8 +21,8 @@
 #include "tools/common/redis_layout.h"
 
 #define DEFAULT_PORT ":6379"
-#define READ_BYTES 16384u
-#define WRITE_BYTES (1u << 20) /* of one call */
+constexpr uint64_t READ_BYTES = 16'384;
+constexpr uint64_t WRITE_BYTES = 1 << 20; /* of one call */
 
 struct redis_link {
     const redis_link_options_t *options;

@@ -4,8 +4,8 @@
 #include "messages/memory.h"
 #include "tools/common/cleanup.h"
 
-#define NAMES_BYTES (64u << 20) /* If more names wait, they count as missed. */
-#define DRAIN_COUNT 100000u     /* messages in one call, so that a busy Redis cannot hold it */
+constexpr uint64_t NAMES_BYTES = 64 << 20; /* If more names wait, they count as missed. */
+#define DRAIN_COUNT 100000u /* messages in one call, so that a busy Redis cannot hold it */
 
 /*  Returns the number of prefixes to track, and queues them if there is a link. */
 static size_t s_add_prefixes (redis_link_t *link, const redis_choice_t *choice)

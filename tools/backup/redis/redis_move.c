@@ -17,13 +17,15 @@
 #include "tools/common/redis_layout.h"
 #include "tools/common/secret_line.h"
 
-#define PAUSE_MS 100u   /* after a whole round */
-#define RETRY_MS 1000u  /* after a failed round */
-#define TELL_MS 60000u  /* between two lines of progress, or about the same failure */
-#define BEHIND_MS 3000u /* A round that takes longer shows its backlog, at this interval. */
-#define ECHO_MS 1000u   /* A signal that follows the first one sooner is the same request. */
-#define LAST_TRIES 3u   /* of the last round */
-#define PATIENCE 10u    /* Each side may take this many times --timeout. */
+constexpr uint64_t PAUSE_MS = 100;   /* after a whole round */
+constexpr uint64_t RETRY_MS = 1'000; /* after a failed round */
+constexpr uint64_t TELL_MS = 60'000; /* between two lines of progress, or about the same failure */
+/* A round that takes longer shows its backlog, at this interval. */
+constexpr uint64_t BEHIND_MS = 3'000;
+/* A signal that follows the first one sooner is the same request. */
+constexpr uint64_t ECHO_MS = 1'000;
+#define LAST_TRIES 3u /* of the last round */
+#define PATIENCE 10u  /* Each side may take this many times --timeout. */
 
 const char *redis_move_check (const options_t *options)
 {

@@ -13,7 +13,7 @@
 #include "tools/cli/key_scan.h"
 #include "tools/common/progress_bar.h"
 
-#define REDIS_MOVE_PASSWORD_BYTES 4096u
+constexpr uint64_t REDIS_MOVE_PASSWORD_BYTES = 4096;
 
 typedef enum {
     REDIS_ROUND_WHOLE,

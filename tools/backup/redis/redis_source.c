@@ -12,12 +12,14 @@
 #include "tools/common/redis_layout.h"
 #include "tools/common/redis_score.h"
 
-#define PROMPT_MS 300u           /* Expiry times whose replies take longer are asked again, ... */
-#define TRIES_COUNT 3u           /* ... this often in all. */
-#define BATCH_BYTES (256u << 10) /* of the replies that are asked for together */
-#define WHOLE_BYTES (1u << 20)   /* A larger key is read in pieces, ... */
-#define PIECE_COUNT 16u          /* ... and so is one of unknown size with more parts. */
-#define PART_BYTES 1024u /* A field or member takes less than this in Redis, without its value. */
+/* Expiry times whose replies take longer are asked again, ... */
+constexpr uint64_t PROMPT_MS = 300;
+#define TRIES_COUNT 3u                      /* ... this often in all. */
+constexpr uint64_t BATCH_BYTES = 256 << 10; /* of the replies that are asked for together */
+constexpr uint64_t WHOLE_BYTES = 1 << 20;   /* A larger key is read in pieces, ... */
+#define PIECE_COUNT 16u                     /* ... and so is one of unknown size with more parts. */
+/* A field or member takes less than this in Redis, without its value. */
+constexpr uint64_t PART_BYTES = 1024;
 
 /*  By redis_type_t. */
 static const struct redis_source_type {
@@ -103,7 +105,7 @@ static void s_take_type (redis_source_t *self, redis_key_t *key)
     } else if (key->database >= REDIS_LAYOUT_DATABASES_COUNT)
         s_drop (key, print_format ("the last database is %u", REDIS_LAYOUT_DATABASES_COUNT - 1));
     else if (redis_key_stored (key, room).size == 0)
-        s_drop (key, print_format ("its name has %zu bytes; a stored key has 1 to %u",
+        s_drop (key, print_format ("its name has %zu bytes; a stored key has 1 to %" PRIu64,
                                    key->name.size, LIMIT_KEY_BYTES));
 }
 

@@ -6,9 +6,9 @@
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
-#define LOOK_MS 1000    /* between two looks at the suspects */
-#define STEADY_LOOKS 3u /* in a row, which have to find the same difference */
-#define LOOKS_COUNT 8u  /* A suspect that still changes after these is only counted. */
+constexpr uint64_t LOOK_MS = 1'000; /* between two looks at the suspects */
+#define STEADY_LOOKS 3u             /* in a row, which have to find the same difference */
+#define LOOKS_COUNT 8u              /* A suspect that still changes after these is only counted. */
 
 typedef struct {
     redis_move_t *move;

@@ -4,8 +4,8 @@
 #include "messages/memory.h"
 #include "tools/common/cleanup.h"
 
-#define EVERY_MS 1000u /* between two looks */
-#define SPREAD_MS 50u  /* A look spreads its reads over at most this time. */
+constexpr uint64_t EVERY_MS = 1'000; /* between two looks */
+constexpr uint64_t SPREAD_MS = 50;   /* A look spreads its reads over at most this time. */
 
 void stray_writes_clear (stray_writes_t *self)
 {

@@ -16,7 +16,8 @@
 #include "tools/common/timestamp.h"
 #include "tools/backup/folder/users_file.h"
 
-#define AHEAD_MS 2000u /* A write may be dated this far after its round without a warning. */
+/* A write may be dated this far after its round without a warning. */
+constexpr uint64_t AHEAD_MS = 2'000;
 
 bool moment_import_is_asked (const options_t *options)
 {

@@ -12,7 +12,8 @@
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
-#define TICKS_MS 10 /* The versions that a restore makes of one key are dated within this span. */
+/* The versions that a restore makes of one key are dated within this span. */
+constexpr uint64_t TICKS_MS = 10;
 
 /* ---- the comparison ---- */
 

@@ -19,8 +19,9 @@
 #define DEPTH 16u
 #define PLACES (ROLLBACK_CONNECTIONS * DEPTH)
 #define BATCH_COUNT 2048u
-#define BATCH_BYTES (16u << 20)
-#define SKEW_MS 1000u /* A node may date a write this far ahead of the cluster's time. */
+constexpr uint64_t BATCH_BYTES = 16 << 20;
+/* A node may date a write this far ahead of the cluster's time. */
+constexpr uint64_t SKEW_MS = 1'000;
 
 typedef struct rollback_key {
     bytes_t key, state; /* owned */

@@ -11,8 +11,9 @@
 #include "tools/common/cleanup.h"
 #include "tools/common/timestamp.h"
 
-#define AGREE_MS 30000 /* The tolerance is wide, as a busy node reads others' clocks late. */
-#define LEAD_MS 2000u  /* A clock that is further ahead of the median is wrong. */
+/* The tolerance is wide, as a busy node reads others' clocks late. */
+constexpr int64_t AGREE_MS = 30'000;
+constexpr uint64_t LEAD_MS = 2'000; /* A clock that is further ahead of the median is wrong. */
 
 /*  One node's own clock. */
 typedef struct {

@@ -8,9 +8,10 @@
 #include "messages/limits.h"
 #include "messages/memory.h"
 
-#define PREFIX_BYTES 48u   /* of a group, at most, besides the known ones */
-#define ID_DIGITS 4u       /* A prefix with so many digits is probably an id. */
-#define WEIGHT_BYTES 4096u /* So many bytes keep a group from being folded as one more key does. */
+constexpr uint64_t PREFIX_BYTES = 48; /* of a group, at most, besides the known ones */
+#define ID_DIGITS 4u                  /* A prefix with so many digits is probably an id. */
+/* So many bytes keep a group from being folded as one more key does. */
+constexpr uint64_t WEIGHT_BYTES = 4096;
 
 bool key_groups_is_separator (uint8_t byte)
 {

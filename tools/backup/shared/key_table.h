@@ -10,7 +10,7 @@
 
 #include "messages/bytes.h"
 
-#define KEY_TABLE_KEY_BYTES UINT16_MAX
+constexpr uint64_t KEY_TABLE_KEY_BYTES = UINT16_MAX;
 
 /*  The caller may use all fields except `size` and `key`. They are 0 in a new row. */
 typedef struct {

@@ -10,7 +10,7 @@
 #include "messages/bytes.h"
 #include "tools/cli/options.h"
 
-#define PREFIX_LIST_MAX_BYTES 65536u
+constexpr uint64_t PREFIX_LIST_MAX_BYTES = 65'536;
 
 /*  Returns a usage error of --exclude or --exclude-in, or NULL. */
 const char *prefix_list_check (const options_t *options);

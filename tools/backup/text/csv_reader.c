@@ -15,12 +15,12 @@
 #include "tools/common/json_text.h"
 #include "messages/utf8.h"
 
-#define HEADER_LINES 20u            /* the header must be within this many lines */
-#define HEADER_BYTES (1024u * 1024) /* and within so many bytes */
-#define TITLES_BYTES 400u           /* of the list of columns in an error */
-#define MAX_COLUMNS 16384u          /* as in a spreadsheet */
-#define BLOCK_BYTES 65536u          /* by which libcsv grows a cell */
-#define NOTES_SHOWN 20u             /* max number of warnings about single rows */
+#define HEADER_LINES 20u                       /* the header must be within this many lines */
+constexpr uint64_t HEADER_BYTES = 1024 * 1024; /* and within so many bytes */
+constexpr uint64_t TITLES_BYTES = 400;         /* of the list of columns in an error */
+#define MAX_COLUMNS 16384u                     /* as in a spreadsheet */
+constexpr uint64_t BLOCK_BYTES = 65'536;       /* by which libcsv grows a cell */
+#define NOTES_SHOWN 20u                        /* max number of warnings about single rows */
 #define STRICT (CSV_STRICT | CSV_STRICT_FINI | CSV_REPALL_NL)
 
 struct csv_reader {
@@ -299,7 +299,8 @@ static void s_refuse_header (const csv_reader_t *self, const char *name)
     const entry_layout_t *layout = self->layout;
     bytes_t titles = buffer_view (&self->titles);
     if (titles.size == 0 && self->header_too_long) {
-        command_say ("%s: the header is longer than the limit of %u bytes", name, HEADER_BYTES);
+        command_say ("%s: the header is longer than the limit of %" PRIu64 " bytes", name,
+                     HEADER_BYTES);
         return;
     }
     if (titles.size == 0) {

@@ -15,9 +15,9 @@
 #include "tools/common/json_text.h"
 #include "tools/common/print.h"
 
-#define SHOWN_BYTES 40u  /* of a value in an error */
-#define NAMES_BYTES 400u /* of a list of members in an error */
-#define NUMBER_BYTES 64u /* of a count or a ttl */
+constexpr uint64_t SHOWN_BYTES = 40;  /* of a value in an error */
+constexpr uint64_t NAMES_BYTES = 400; /* of a list of members in an error */
+constexpr uint64_t NUMBER_BYTES = 64; /* of a count or a ttl */
 
 const char *const entry_columns[] = {"key",         "value",   "base64",     "field",
                                      "count",       "expires", "key_base64", "field_base64",

@@ -5,7 +5,7 @@
 
 #include "messages/memory.h"
 
-#define CHANGE_BYTES 48u /* at most, beside its value and its field */
+constexpr uint64_t CHANGE_BYTES = 48; /* at most, beside its value and its field */
 /*  A batch has at most 4,096 changes, including one delete by the caller. */
 #define CHANGES_COUNT 4095u
 

@@ -12,7 +12,7 @@
 #include "messages/codec.h"
 
 /*  Of a write's changes, beside limits/value and its context (protocol.md, Transport). */
-#define ENTRY_BATCH_SPARE_BYTES (256u * 1024)
+constexpr uint64_t ENTRY_BATCH_SPARE_BYTES = 256 * 1024;
 
 /*  Chooses the entries, given the reply to a get of all fields. Left to single writes are entries
  *  that have expired, fields beyond the limit, and counts that one add does not reach. */

@@ -17,12 +17,12 @@
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
 
-#define EARLIEST_S 1e9  /* 2001 */
-#define LATEST_S 0x1p32 /* 2106 */
-#define TEXT_BYTES 128u /* of a time, also in its objects */
-#define OFFSET_MAX_H 14 /* of a zone */
-#define FIRST_DAY_MS 86400000u
-#define DYNAMODB_MAX_AGE_S (5 * 365 * 86400)
+constexpr double EARLIEST_S = 1e9;   /* 2001 */
+constexpr double LATEST_S = 0x1p32;  /* 2106 */
+constexpr uint64_t TEXT_BYTES = 128; /* of a time, also in its objects */
+#define OFFSET_MAX_H 14              /* of a zone */
+constexpr uint64_t FIRST_DAY_MS = 86'400'000;
+constexpr int64_t DYNAMODB_MAX_AGE_S = 5 * 365 * 86'400;
 #define DIGITS "0123456789"
 
 #define ANY_TIME \

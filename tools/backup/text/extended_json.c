@@ -10,7 +10,7 @@
 #include "tools/common/cleanup.h"
 #include "tools/common/json_text.h"
 
-#define UUID_BYTES 16u
+constexpr uint64_t UUID_BYTES = 16;
 #define EXACT_DIGITS 15u /* A double tells all numbers of so many digits apart, ... */
 #define EXACT_MAX 1e15   /* ... and so all integers below this. */
 

@@ -13,7 +13,7 @@ bytes_t extended_json_unwrap (bytes_t json, const char *name);
  *  Any other value stays as it is. */
 bytes_t extended_json_number (bytes_t json);
 
-#define EXTENDED_JSON_ID_BYTES 40u
+constexpr uint64_t EXTENDED_JSON_ID_BYTES = 40;
 
 /*  Returns an ObjectId or a UUID as a string, and a double such as 8.0 as an integer. Any other id
  *  is returned as by extended_json_number. So is a legacy UUID (subtype 3), because each driver

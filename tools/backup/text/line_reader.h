@@ -13,7 +13,7 @@
 
 #include "messages/bytes.h"
 
-#define LINE_READER_CHUNK_BYTES 16384u
+constexpr uint64_t LINE_READER_CHUNK_BYTES = 16'384;
 
 typedef struct {
     FILE *file;

@@ -21,7 +21,7 @@
 /*  A record may hold the largest key with each byte escaped: so many times limits/value, and room
  *  for its names. */
 #define RECORD_VALUES 32u
-#define RECORD_SPARE_BYTES (16u * 1024 * 1024)
+constexpr uint64_t RECORD_SPARE_BYTES = 16 * 1024 * 1024;
 
 typedef struct {
     const options_t *options;

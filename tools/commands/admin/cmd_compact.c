@@ -10,7 +10,7 @@
 #include "tools/common/print.h"
 #include "tools/common/progress_bar.h"
 
-#define PAUSE_MS 100
+constexpr uint64_t PAUSE_MS = 100;
 #define ALL_PERCENT 100u
 
 /*  Polls the node until it is done. `percent` points into `answer`, which each poll replaces. */

@@ -9,9 +9,10 @@
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
-#define LISTENS_WITHIN_MS 10000u /* A script may have started the node a moment ago. */
-#define ANSWERS_WITHIN_MS 60000u
-#define PAUSE_MS 200
+/* A script may have started the node a moment ago. */
+constexpr uint64_t LISTENS_WITHIN_MS = 10'000;
+constexpr uint64_t ANSWERS_WITHIN_MS = 60'000;
+constexpr uint64_t PAUSE_MS = 200;
 
 /*  A node that cannot tell yet answers `unavailable`, and keeps no order. So this asks again. */
 static cw_status_t s_ask (const options_t *options, cw_client_t *client)

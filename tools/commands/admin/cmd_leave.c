@@ -12,7 +12,7 @@
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
-#define LEAVE_LOOK_MS 200
+constexpr uint64_t LEAVE_LOOK_MS = 200;
 
 typedef struct {
     transfer_progress_t progress;

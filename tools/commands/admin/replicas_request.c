@@ -11,7 +11,7 @@
 #include "tools/cli/region_report.h"
 #include "tools/common/cleanup.h"
 
-#define LOOK_MS 200
+constexpr uint64_t LOOK_MS = 200;
 /*  A region whose nodes have just started looks unreachable, so the check is repeated. */
 #define LOOKS_COUNT 25
 

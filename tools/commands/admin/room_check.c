@@ -10,7 +10,7 @@
 
 /*  These estimate the size of uncompressed files from their records: see sizing.md. */
 #define PAGES_FACTOR 1.1
-#define KEY_BYTES 150
+constexpr uint64_t KEY_BYTES = 150;
 
 /*  Returns the member's slots after the change. The catalogue keeps `load` as a raw map. */
 static double s_planned_slots (const plan_reply_t *plan, bytes_t name)

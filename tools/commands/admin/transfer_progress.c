@@ -10,8 +10,9 @@
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
-#define LINE_S 5  /* between two lines where there is no terminal */
-#define STILL_S 5 /* a stall is explained after this time, and repeated at six times that */
+constexpr uint64_t LINE_S = 5; /* between two lines where there is no terminal */
+/* A stall is explained after this time, and repeated at six times that. */
+constexpr uint64_t STILL_S = 5;
 
 static double s_now (void)
 {

@@ -17,11 +17,11 @@
 #include "tools/cli/broadcast.h"
 #include "tools/cli/vote_report.h"
 
-#define LOOK_MS 200
-#define AWAY_S 120 /* a change of n is watched so long without the connected node */
-#define SPREAD_S 3 /* a number that no member has reported for so long has lost */
+constexpr uint64_t LOOK_MS = 200;
+constexpr uint64_t AWAY_S = 120; /* a change of n is watched so long without the connected node */
+constexpr uint64_t SPREAD_S = 3; /* a number that no member has reported for so long has lost */
 /*  A member that is silent this long is not asked again. The nodes find a dead one down sooner. */
-#define SILENT_MS 8000
+constexpr uint64_t SILENT_MS = 8'000;
 
 /*  The result of polling all members once. */
 typedef struct {

@@ -17,7 +17,7 @@
 #include "tools/common/progress_bar.h"
 #include "zipf.h"
 
-#define SECOND_US 1000000u
+constexpr uint64_t SECOND_US = 1'000'000;
 
 /*  A key's context, from the last put or from a get that was sent after it. */
 typedef struct {

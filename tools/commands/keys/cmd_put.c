@@ -1,5 +1,6 @@
 /*  cmd_put.c - `cartwheel put`: writes a value or a field, from an argument or standard input. */
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -18,7 +19,7 @@ static int s_read_input (buffer_t *buffer)
 {
     int error = text_file_drain (fileno (stdin), buffer);
     if (error == EFBIG)
-        command_say ("too_large: standard input is over %u bytes, the limit for a value",
+        command_say ("too_large: standard input is over %" PRIu64 " bytes, the limit for a value",
                      LIMIT_VALUE_BYTES);
     else if (error)
         command_say ("standard input cannot be read: %s", strerror (error));

@@ -13,7 +13,7 @@
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
-#define MISTAKES_BYTES 400000u
+constexpr uint64_t MISTAKES_BYTES = 400'000;
 
 static int s_is_config (const struct dirent *entry)
 {

@@ -24,8 +24,8 @@
 #include "tools/common/print.h"
 #include "warnings.h"
 
-#define AGAIN_MS 200 /* between two requests of --wait */
-#define SAY_MS 5000  /* between two progress lines of --wait */
+constexpr uint64_t AGAIN_MS = 200; /* between two requests of --wait */
+constexpr uint64_t SAY_MS = 5'000; /* between two progress lines of --wait */
 
 static int s_by_name (const void *left, const void *right)
 {

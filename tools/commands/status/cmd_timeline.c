@@ -15,7 +15,7 @@
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
 
-#define FOLD_MS 60000 /* after this gap, the next slot starts a new line */
+constexpr int64_t FOLD_MS = 60'000; /* after this gap, the next slot starts a new line */
 
 typedef struct {
     json_int_t time_ms;

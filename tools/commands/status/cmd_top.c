@@ -24,7 +24,7 @@
 #include "screen.h"
 
 #define KEYS_COUNT 5u
-#define LOOK_MS 1000
+constexpr uint64_t LOOK_MS = 1'000;
 
 typedef struct {
     char *name;

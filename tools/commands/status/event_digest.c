@@ -14,7 +14,8 @@
 #define MAX_LINES_COUNT 256u    /* that are held; one more prints them all */
 #define MAX_NAMES_COUNT 4096u   /* in a set of nodes; one more empties the set */
 #define MAX_SLOTS_COUNT 500000u /* of one transfer; with more, its line ends */
-#define STALL_MS 60000u         /* A transfer with unfinished slots ends after so long a silence. */
+/* A transfer with unfinished slots ends after so long a silence. */
+constexpr uint64_t STALL_MS = 60'000;
 
 /*  A plain line has its sentence from the start. The others add up numbers. */
 typedef enum { LINE_PLAIN, LINE_WAITING, LINE_DELIVERED, LINE_REPAIRED, LINE_TRANSFER } kind_t;

@@ -7,7 +7,8 @@
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
-#define STOPPED_MS 60000 /* A follower that runs polls every 5 s, or after a round of up to 30 s. */
+/* A follower that runs polls every 5 s, or after a round of up to 30 s. */
+constexpr uint64_t STOPPED_MS = 60'000;
 
 static int s_compare (const follower_status_t *one, const follower_status_t *other)
 {

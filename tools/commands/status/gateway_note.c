@@ -8,7 +8,7 @@
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
-#define STOPPED_MS 10000 /* A gateway that runs reports every 2 s. */
+constexpr uint64_t STOPPED_MS = 10'000; /* A gateway that runs reports every 2 s. */
 
 bool gateway_note_has_stopped (const gateway_status_t *row)
 {

@@ -17,7 +17,7 @@
 /*  Pages grow while they are quick, so that large values do not prolong the sample. */
 #define FIRST_PAGE_COUNT 32u
 #define MAX_PAGE_COUNT 1000u
-#define QUICK_MS 250u
+constexpr uint64_t QUICK_MS = 250;
 #define HASHES_COUNT 0x1p64
 
 typedef struct {

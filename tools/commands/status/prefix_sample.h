@@ -13,7 +13,7 @@
 #include "messages/bytes.h"
 
 #define PREFIX_SAMPLE_COUNT 20000u
-#define PREFIX_SAMPLE_MS 5000u
+constexpr uint64_t PREFIX_SAMPLE_MS = 5'000;
 #define PREFIX_SAMPLE_ROWS_COUNT 20u
 
 typedef struct {

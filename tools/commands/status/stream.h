@@ -38,7 +38,7 @@ bool stream_open (stream_t *self);
 /*  The descriptor and events to poll. While disconnected, wait at most STREAM_TICK_MS: no socket
  *  signals the next attempt. */
 struct pollfd stream_pollfd (const stream_t *self);
-#define STREAM_TICK_MS 100
+constexpr int STREAM_TICK_MS = 100;
 
 /*  Gets the next event, if any; the bytes are valid until the next call. Drops other messages. */
 bool stream_receive (stream_t *self, bytes_t *topic, bytes_t *body);

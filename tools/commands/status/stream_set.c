@@ -8,7 +8,7 @@
 #include "tools/cli/node_view.h"
 #include "tools/common/cleanup.h"
 
-#define ROUND_MS 1000
+constexpr uint64_t ROUND_MS = 1'000;
 
 source_t *stream_set_add (stream_set_t *self, const char *endpoint, const uint8_t *key)
 {

@@ -16,7 +16,7 @@
 #include "tour.h"
 
 #define CART_KEY "cart/alice"
-#define CART_CALL_MS 5000
+constexpr uint64_t CART_CALL_MS = 5'000;
 #define CART_ITEMS 16
 
 typedef struct {

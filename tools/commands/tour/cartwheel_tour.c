@@ -13,7 +13,7 @@
 
 #define TOUR_CLIENTS 16
 #define TOUR_CLIENTS_MAX 512
-#define TOUR_WAIT_S 120
+constexpr uint64_t TOUR_WAIT_S = 120;
 
 static const char s_help[] =
     "Usage: cartwheel tour [-- OPTION ...]\n"

@@ -10,7 +10,7 @@
 #include "store/thread_limit.h"
 
 /*  Time-out of one call, including the library's retries. */
-#define LOAD_CALL_MS 10000
+constexpr uint64_t LOAD_CALL_MS = 10'000;
 
 void load_note_error (worker_t *self, const record_t *record, const char *format, ...)
 {

@@ -14,9 +14,9 @@
 #include "local_cluster.h"
 #include "package_index.h"
 
-#define LOAD_SENTENCE_BYTES 2048
+constexpr uint64_t LOAD_SENTENCE_BYTES = 2048;
 /*  Requests within this time after a kill are also counted separately. */
-#define LOAD_AFTER_S 5u
+constexpr uint64_t LOAD_AFTER_S = 5;
 
 typedef struct load load_t;
 

@@ -4,6 +4,7 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <ftw.h>
+#include <inttypes.h>
 #include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -16,8 +17,8 @@
 #include "store/folder.h"
 #include "tools/common/print.h"
 
-#define CLUSTER_READY_MS 60000u
-#define CLUSTER_LOOK_MS 20u
+constexpr uint64_t CLUSTER_READY_MS = 60'000;
+constexpr uint64_t CLUSTER_LOOK_MS = 20;
 
 /*  Of each node: client, peer, gossip. */
 enum { PORT_CLIENT, PORT_PEER, PORT_GOSSIP, PORTS };
@@ -203,7 +204,7 @@ int local_cluster_start (local_cluster_t *self, const tour_t *tour)
     }
     if (!node)
         return 0;
-    tour_complain ("%s was not ready within %u s, or did not reach the others", node->name,
+    tour_complain ("%s was not ready within %" PRIu64 " s, or did not reach the others", node->name,
                    CLUSTER_READY_MS / 1000);
     node_process_show_log (node);
     return -1;

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,9 +15,9 @@
 #include "store/thread_limit.h"
 #include "tools/common/cleanup.h"
 
-#define NODE_STOP_MS 60000u
-#define NODE_LOOK_MS 10u
-#define NODE_ANSWER_MS 500
+constexpr uint64_t NODE_STOP_MS = 60'000;
+constexpr uint64_t NODE_LOOK_MS = 10;
+constexpr uint64_t NODE_ANSWER_MS = 500;
 
 /*  In the child: executes cartwheeld. */
 static void s_become (const node_process_t *self, const char *program, pid_t parent)
@@ -105,7 +106,7 @@ int node_process_stop (node_process_t *self, const tour_t *tour)
     int status;
     while (!s_ended (self, &status)) {
         if (clock_now_us () > limit_us) {
-            tour_complain ("%s did not end within %u s of SIGTERM", self->name,
+            tour_complain ("%s did not end within %" PRIu64 " s of SIGTERM", self->name,
                            NODE_STOP_MS / 1000);
             node_process_show_log (self);
             return -1;

@@ -15,9 +15,9 @@
 #include "store/thread_limit.h"
 #include "tools/common/cleanup.h"
 
-#define RECORDS_BYTES ((size_t) 2 * 1024 * 1024 * 1024)
+constexpr uint64_t RECORDS_BYTES = (size_t) 2 * 1024 * 1024 * 1024;
 /*  A node's default limit on values. */
-#define RECORDS_VALUE_BYTES ((size_t) 1024 * 1024)
+constexpr uint64_t RECORDS_VALUE_BYTES = 1024 * 1024;
 
 /* ---- reading ---- */
 

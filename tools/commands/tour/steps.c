@@ -9,9 +9,9 @@
 #include "tasks.h"
 #include "store/folder.h"
 
-#define STEPS_TICK_MS 20u
+constexpr uint64_t STEPS_TICK_MS = 20;
 /*  Polling interval until the node is killed: half of a short load passes quickly. */
-#define STEPS_AIM_MS 2u
+constexpr uint64_t STEPS_AIM_MS = 2;
 /*  The node that is killed. */
 #define STEPS_VICTIM 1u
 

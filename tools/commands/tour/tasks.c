@@ -7,7 +7,7 @@
 #include "client/answer.h"
 #include "tools/common/cleanup.h"
 
-#define TASK_LOOK_MS 20
+constexpr uint64_t TASK_LOOK_MS = 20;
 
 bool tasks_write (worker_t *self, const record_t *record)
 {

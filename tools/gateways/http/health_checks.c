@@ -4,7 +4,7 @@
 #include "gateway.h"
 #include "tools/common/print.h"
 
-#define LOOKS_MS 60000u
+constexpr uint64_t LOOKS_MS = 60'000;
 
 static void s_pinged (order_t *order)
 {

@@ -14,7 +14,7 @@
 #include "tools/common/base64.h"
 #include "tools/common/print.h"
 
-#define INPUT_SHOWN_BYTES 64u /* of an unknown name, in a message */
+constexpr uint64_t INPUT_SHOWN_BYTES = 64; /* of an unknown name, in a message */
 
 /* ---- the table ---- */
 

@@ -14,9 +14,10 @@
 #include "tools/common/base64.h"
 #include "tools/common/print.h"
 
-#define LISTING_KEYS 1000u    /* default size of a page */
-#define LISTING_MS 1000u      /* time limit of a page */
-#define LISTING_HEAD_BYTES 8u /* of a cursor: the number of partitions, and the next one */
+#define LISTING_KEYS 1000u             /* default size of a page */
+constexpr uint64_t LISTING_MS = 1'000; /* time limit of a page */
+/* The bytes of a cursor: the number of partitions, and the next one. */
+constexpr uint64_t LISTING_HEAD_BYTES = 8;
 #define LISTING_VARIANT sodium_base64_VARIANT_URLSAFE_NO_PADDING
 
 /* ---- the cursor ---- */

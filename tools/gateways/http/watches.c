@@ -13,7 +13,7 @@
 #include "tools/backup/feed/watcher.h"
 #include "tools/common/print.h"
 
-#define BLOCK_BYTES 16384u
+constexpr uint64_t BLOCK_BYTES = 16'384;
 
 typedef struct watch {
     exchange_t *exchange; /* It is NULL once the response is over. */

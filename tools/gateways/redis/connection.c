@@ -7,6 +7,7 @@
 #include <event2/bufferevent.h>
 #include <event2/bufferevent_ssl.h>
 #include <event2/event.h>
+#include <inttypes.h>
 #include <netinet/tcp.h>
 #include <sys/param.h>
 #include <unistd.h>
@@ -20,24 +21,26 @@
 
 /*  The max of input that is read ahead of the parser. It also limits the unsent replies of a
  *  subscriber, and those of a connection before AUTH. */
-#define INPUT_BYTES 65536u
-#define INPUT_BYTES_PER_STALLED_MS 16384u /* added to INPUT_BYTES: s_may_read */
+constexpr uint64_t INPUT_BYTES = 65'536;
+constexpr uint64_t INPUT_BYTES_PER_STALLED_MS = 16'384; /* added to INPUT_BYTES: s_may_read */
 /*  While a connection's jobs hold so many bytes of requests, no further command is parsed. */
-#define RUNNING_BYTES (4u << 20)
-#define FIRST_WINDOW_COUNT 16u /* jobs that a new connection may run at once */
-#define AUTH_TIMEOUT_S 60      /* max silence before AUTH */
+constexpr uint64_t RUNNING_BYTES = 4 << 20;
+#define FIRST_WINDOW_COUNT 16u          /* jobs that a new connection may run at once */
+constexpr uint64_t AUTH_TIMEOUT_S = 60; /* max silence before AUTH */
 /*  If the buffers of all connections before AUTH exceed BEFORE_AUTH_BYTES, each of those
  *  connections that holds more than AUTH_REQUEST_BYTES is closed. */
-#define BEFORE_AUTH_BYTES (16u << 20)
-#define AUTH_REQUEST_BYTES 2048u
-#define SMALL_REQUEST_BYTES 4096u /* Requests up to this size need no read permit (connection.h). */
+constexpr uint64_t BEFORE_AUTH_BYTES = 16 << 20;
+constexpr uint64_t AUTH_REQUEST_BYTES = 2048;
+/* Requests up to this size need no read permit (connection.h). */
+constexpr uint64_t SMALL_REQUEST_BYTES = 4096;
 #define PERMITS_COUNT 16u
-#define PERMIT_MS 1000u         /* A permit ends after this silence, unless a command runs. */
-#define BYTES_PER_PERMIT_MS 16u /* So many bytes of input prolong a permit by 1 ms. */
-#define PIPELINE_BYTES 512u     /* So much input behind a running command counts as a pipeline. */
-#define STANDSTILL_MIN_MS (2 * CONNECTION_TICK_MS)
-#define LINGER_S 5
-#define EVICTION_LOG_MS 1000u /* min time between two log lines about evictions */
+constexpr uint64_t PERMIT_MS = 1'000; /* A permit ends after this silence, unless a command runs. */
+constexpr uint64_t BYTES_PER_PERMIT_MS = 16; /* So many bytes of input prolong a permit by 1 ms. */
+/* So much input behind a running command counts as a pipeline. */
+constexpr uint64_t PIPELINE_BYTES = 512;
+constexpr uint64_t STANDSTILL_MIN_MS = 2 * CONNECTION_TICK_MS;
+constexpr uint64_t LINGER_S = 5;
+constexpr uint64_t EVICTION_LOG_MS = 1'000; /* min time between two log lines about evictions */
 
 /*  The socket's states, in their order. They are independent of the caller's (job.h): commands that
  *  have arrived still run after the socket is closed. */
@@ -536,7 +539,8 @@ static void s_log_eviction (connections_t *self, const connection_t *largest, si
         return;
     self->eviction_log_ms = self->pass_ms + EVICTION_LOG_MS;
     listener_write_peer (largest->caller.socket, peer);
-    command_say ("warning: the gateway has reached its limit of %u MiB for requests and replies, "
+    command_say ("warning: the gateway has reached its limit of %" PRIu64
+                 " MiB for requests and replies, "
                  "so it closes the connection that holds most (%s, %zu KiB); send shorter "
                  "pipelines, or read the replies while sending",
                  LIMIT_REDIS_HELD_BYTES >> 20, peer[0] ? peer : "its client has left", bytes >> 10);

@@ -20,7 +20,7 @@
 #include "tools/gateways/redis/jobs/job.h"
 #include "tools/gateways/shared/queue_entry.h"
 
-#define CONNECTION_TICK_MS 500 /* the longest sleep of an idle event loop */
+constexpr int64_t CONNECTION_TICK_MS = 500; /* the longest sleep of an idle event loop */
 
 typedef struct connections {
     service_t *service;

@@ -8,7 +8,7 @@
 #include "scan_page.h"
 
 #define SAMPLE_COUNT 10000u
-#define SAMPLE_MS 500u
+constexpr uint64_t SAMPLE_MS = 500;
 #define REST_FACTOR 50u /* Unless a client waits, rest so many times as long as a count took. */
 
 typedef struct key_count {

@@ -174,7 +174,8 @@ static bool s_auth (job_t *self)
 static bool s_take_name (job_t *self, bytes_t name)
 {
     if (name.size > LIMIT_KEY_BYTES)
-        return resp_error (&self->action.reply, RESP_REFUSED "a client's name has at most %u bytes",
+        return resp_error (&self->action.reply,
+                           RESP_REFUSED "a client's name has at most %" PRIu64 " bytes",
                            LIMIT_KEY_BYTES);
     for (size_t i = 0; i < name.size; i++)
         if (name.data[i] <= ' ' || name.data[i] > '~')

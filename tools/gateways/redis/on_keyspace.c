@@ -23,10 +23,10 @@
 #include "tools/gateways/redis/batches/batcher.h"
 #include "scan_page.h"
 
-#define FINISH_MS 5000u     /* for a walk, once the gateway stops */
-#define PAGE_COUNT 1000u    /* keys, unless SCAN has a COUNT */
-#define LISTINGS_COUNT 256u /* at a time */
-#define CHILDREN_COUNT 64u  /* at a time; each reads a whole key */
+constexpr uint64_t FINISH_MS = 5'000; /* for a walk, once the gateway stops */
+#define PAGE_COUNT 1000u              /* keys, unless SCAN has a COUNT */
+#define LISTINGS_COUNT 256u           /* at a time */
+#define CHILDREN_COUNT 64u            /* at a time; each reads a whole key */
 
 enum { SCAN, KEYS, DBSIZE, FLUSHDB, FLUSHALL }; /* variants */
 

@@ -1,4 +1,5 @@
 /*  on_scripts.c - EVAL, EVALSHA and SCRIPT. */
+#include <inttypes.h>
 #include <stdio.h>
 
 #include "client/clock.h"
@@ -7,7 +8,8 @@
 #include "shared_scripts.h"
 #include "tools/gateways/redis/lua/script.h"
 
-#define MULTI_CPU_MS 250u /* An EXEC starts all its commands at once, and holds up all clients. */
+/* An EXEC starts all its commands at once, and holds up all clients. */
+constexpr uint64_t MULTI_CPU_MS = 250;
 
 enum { BY_DIGEST = 1 }; /* the `variant` of EVALSHA */
 
@@ -112,7 +114,8 @@ static bool s_within_limit (job_t *self, bool (*step) (job_t *))
     if (cpu_meter_exceeds (&self->root->command.scripts, MULTI_CPU_MS)) {
         char why[LIMIT_SENTENCE_BYTES];
         snprintf (why, sizeof why,
-                  "the scripts of a MULTI need over %u ms of CPU time; send fewer in one MULTI",
+                  "the scripts of a MULTI need over %" PRIu64
+                  " ms of CPU time; send fewer in one MULTI",
                   MULTI_CPU_MS);
         s_withdraw (self->root, why);
         job_fail (self, OUTCOME_REFUSED, why);

@@ -8,9 +8,9 @@
 #include "key_count.h"
 #include "tools/gateways/redis/sentinel/sentinel.h"
 
-#define TEXT_BYTES 65536u
+constexpr uint64_t TEXT_BYTES = 65'536;
 #define SCRAPERS_COUNT 16u
-#define SCRAPER_IDLE_S 10u
+constexpr uint64_t SCRAPER_IDLE_S = 10;
 #define AT(member) offsetof (struct redis_figures, member)
 
 typedef struct {

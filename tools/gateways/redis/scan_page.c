@@ -14,8 +14,9 @@
 #include "tools/gateways/redis/commands/pattern.h"
 
 #define DROPPED_BITS 12u
-#define PAGE_MS 30u            /* After this time, a page sends no further request. */
-#define SMALL_PAGE_MS 500u     /* the same in a small store, so that one page can show all of it */
+constexpr uint64_t PAGE_MS = 30; /* After this time, a page sends no further request. */
+/* The same in a small store, so that one page can show all of it. */
+constexpr uint64_t SMALL_PAGE_MS = 500;
 #define ASKED_COUNT 1000u      /* keys of one request */
 #define SMALL_COUNT 500u       /* max keys in a partition of a small store */
 #define AHEAD_KEYS_COUNT 4000u /* max keys that the partitions of a prefetch should have */

@@ -9,9 +9,9 @@
 #include "tools/gateways/shared/multiplexer.h"
 
 /*  A renewal reaches every member, so these bound them for one script, and for a gateway. */
-#define RENEW_MS 2000u
-#define RENEW_PAUSE_MS 20u
-#define RENEW_MS_BYTES 256u /* So many bytes of a source prolong the pause by 1 ms. */
+constexpr uint64_t RENEW_MS = 2'000;
+constexpr uint64_t RENEW_PAUSE_MS = 20;
+constexpr uint64_t RENEW_MS_BYTES = 256; /* So many bytes of a source prolong the pause by 1 ms. */
 #define RENEWALS_COUNT 16u
 
 typedef struct {

@@ -8,15 +8,15 @@
 
 #define CLASS_FACTOR 4u /* between the sizes of two classes */
 #define LATE_SHARE 4u   /* A plain request is late after this share of its time-out. */
-#define LOOK_MS 10
+constexpr int64_t LOOK_MS = 10;
 #define READS_SHARE 16u /* of the places of waiting patient writes, which their reads keep */
 /*  A flow is overloaded for so long. If its own refusals prolonged that time, a pool of workers
  *  that needs more patience would be refused for ever. */
-#define OVERLOADED_MS 1000u
+constexpr uint64_t OVERLOADED_MS = 1'000;
 /*  After so long a wait, the oldest of a two-ended flow has its turn even in an overload. */
 #define STARVING_TIMEOUTS 3u
-#define GROWTH_SHARE 8u /* A backlog grows if it gains more than this share. */
-#define REFUSED_MS 100u /* A request follows a refusal if it comes within this time. */
+#define GROWTH_SHARE 8u              /* A backlog grows if it gains more than this share. */
+constexpr uint64_t REFUSED_MS = 100; /* A request follows a refusal if it comes within this time. */
 
 /*  The windows for large values begin at so many places, and grow beyond them only while they are
  *  used. Otherwise a burst would fill the links before its first reply has told of the delay. */

@@ -8,8 +8,8 @@
 #include "messages/memory.h"
 #include "tools/common/print.h"
 
-#define MEASURE_MS 2000u
-#define LEND_MS 1000u /* between two choices of a token */
+constexpr uint64_t MEASURE_MS = 2'000;
+constexpr uint64_t LEND_MS = 1'000; /* between two choices of a token */
 
 /*  Any client may read a report, so it has no names of files or users. */
 static const char *const s_flags[] = {"--users",        "--password",    "--token",  "--no-merge",

@@ -20,7 +20,8 @@
 
 #define HTTP_SERVER_HURRIED_COUNT 16u /* polls without a wait; each may move 16 KB of a value */
 #define HTTP_SERVER_SPARE_COUNT 64u   /* connections beyond those of the options */
-#define HTTP_SERVER_GRACE_MS 2000u    /* Even a full server waits so long for a request. */
+/* Even a full server waits so long for a request. */
+constexpr uint64_t HTTP_SERVER_GRACE_MS = 2'000;
 #define HTTP_SERVER_PRIORITIES "NORMAL:-VERS-TLS1.0:-VERS-TLS1.1"
 
 /* ---- origin checks ---- */

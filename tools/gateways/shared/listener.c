@@ -19,11 +19,11 @@
 #define INHERITED_SOCKET 3
 #define BACKLOG_COUNT 4096
 #define SPARE_FILES 300u /* descriptors for everything but the connections of clients */
-#define FULL_LOG_MS 60000u
+constexpr uint64_t FULL_LOG_MS = 60'000;
 
 /*  Some firewalls forget an idle connection after four minutes. A dead one ends after three. */
-#define KEEPALIVE_IDLE_S 60
-#define KEEPALIVE_INTERVAL_S 15
+constexpr uint64_t KEEPALIVE_IDLE_S = 60;
+constexpr uint64_t KEEPALIVE_INTERVAL_S = 15;
 #define KEEPALIVE_PROBES_COUNT 8
 
 /* ---- the address ---- */

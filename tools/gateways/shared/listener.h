@@ -36,10 +36,10 @@ typedef struct listener {
 /*  A server that stops accepts no more connections, but its clients cannot know that yet. So it
  *  still serves a connection for LISTENER_GRACE_MS, and awaits a request that is due for
  *  LISTENER_DUE_MS. */
-#define LISTENER_GRACE_MS 500u
-#define LISTENER_DUE_MS 2000u
+constexpr uint64_t LISTENER_GRACE_MS = 500;
+constexpr uint64_t LISTENER_DUE_MS = 2'000;
 
-#define LISTENER_PEER_BYTES (INET6_ADDRSTRLEN + sizeof "[]:65535")
+constexpr uint64_t LISTENER_PEER_BYTES = INET6_ADDRSTRLEN + sizeof "[]:65'535";
 
 /*  Resolves the option's value `listen`, which is ADDRESS:PORT like `example`. */
 command_exit_t listener_resolve (listener_t *self, const char *option, const char *listen,

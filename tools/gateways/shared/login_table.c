@@ -14,8 +14,9 @@
 #include "tools/cli/local_secret.h"
 
 #define UNPROVEN_COUNT 16u
-#define WARNING_MS 60000u /* between two warnings about refused logins */
-#define PENALTY_MS 50     /* pause after a wrong token, as each check costs the nodes a handshake */
+constexpr uint64_t WARNING_MS = 60'000; /* between two warnings about refused logins */
+/* The pause after a wrong token, as each check costs the nodes a handshake. */
+constexpr uint64_t PENALTY_MS = 50;
 
 typedef struct entry {
     task_t task; /* the check; it must be the first member */

@@ -15,10 +15,10 @@
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
 
-#define PEM_BYTES (64u * 1024)
-#define READ_MS 2000u
-#define DAY_MS UINT64_C (86400000)
-#define SOON_MS (14 * DAY_MS) /* as in the alert CartwheelCertificateExpires */
+constexpr uint64_t PEM_BYTES = 64 * 1024;
+constexpr uint64_t READ_MS = 2'000;
+constexpr uint64_t DAY_MS = 86'400'000;
+constexpr uint64_t SOON_MS = 14 * DAY_MS; /* as in the alert CartwheelCertificateExpires */
 
 /*  One reading of the two files. */
 typedef struct {

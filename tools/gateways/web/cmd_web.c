@@ -17,7 +17,8 @@
 #include "tools/gateways/shared/auth.h"
 #include "server.h"
 
-#define WEB_TICK_MS 200 /* for changes that no socket signals, such as a new connection */
+/* The wait for changes that no socket signals, such as a new connection. */
+constexpr uint64_t WEB_TICK_MS = 200;
 
 static void s_serve (server_t *server, poller_t *poller, event_feed_t *events,
                      cluster_monitor_t *cluster, int signals)

@@ -9,7 +9,7 @@
 #include "tools/cli/connect.h"
 #include "tools/common/print.h"
 
-#define EVENTS_FOLLOW_MS 500 /* between two updates of the list of streams */
+constexpr uint64_t EVENTS_FOLLOW_MS = 500; /* between two updates of the list of streams */
 
 int event_feed_begin (event_feed_t *self, const char *monitor, const options_t *options)
 {

@@ -7,8 +7,8 @@
 #include "messages/memory.h"
 #include "tools/common/print.h"
 
-#define FEED_BEAT_MS 10000 /* between two heartbeats */
-#define FEED_BLOCK_BYTES 4096u
+constexpr uint64_t FEED_BEAT_MS = 10'000; /* between two heartbeats */
+constexpr uint64_t FEED_BLOCK_BYTES = 4096;
 
 /*  Whether there is anything to send. */
 static bool s_due (const reader_t *reader)

@@ -10,7 +10,7 @@
 #include "messages/memory.h"
 #include "tools/common/print.h"
 
-#define INSPECTION_MS 3000
+constexpr uint64_t INSPECTION_MS = 3'000;
 
 /*  Converts a field that is nil if the replica did not report it. */
 static json_t *s_said (bytes_t raw)

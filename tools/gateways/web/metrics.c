@@ -20,7 +20,7 @@
 #include "tools/common/print.h"
 #include "tools/gateways/shared/listener.h"
 
-#define INCOMPLETE_LAG_S 1e9 /* of a backup whose first copy is not complete */
+constexpr double INCOMPLETE_LAG_S = 1e9; /* of a backup whose first copy is not complete */
 
 #define STATUS(field) RECORD_FIELD (status_reply, field)
 #define STATS(field) RECORD_FIELD (stats_reply, field)

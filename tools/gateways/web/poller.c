@@ -14,13 +14,14 @@
 #include "messages/record_field.h"
 #include "tools/cli/region_report.h"
 
-#define REFUSED_MS 5000u        /* A shorter refusal may be the moment at which a secret changes. */
-#define POLLER_INTERVAL_MS 1000 /* between two requests for a node's status */
-#define POLLER_ANSWER_MS 3000   /* time-out of a request */
+/* A shorter refusal may be the moment at which a secret changes. */
+constexpr uint64_t REFUSED_MS = 5'000;
+constexpr uint64_t POLLER_INTERVAL_MS = 1'000; /* between two requests for a node's status */
+constexpr uint64_t POLLER_ANSWER_MS = 3'000;   /* time-out of a request */
 /*  A plan of a large ring is costly. The next one waits this multiple of its duration, at most
  *  POLLER_PLAN_MS. */
 #define POLLER_PLAN_PAUSE 20
-#define POLLER_PLAN_MS 8000
+constexpr uint64_t POLLER_PLAN_MS = 8'000;
 
 /* ---- nodes ---- */
 

@@ -18,7 +18,7 @@
 
 #define PROXY_THREADS_COUNT 4u
 #define PROXY_SLOW_COUNT 10u /* the slowest requests that the page shows */
-#define PROXY_LOOK_MS 20
+constexpr uint64_t PROXY_LOOK_MS = 20;
 
 /* ---- the nodes that are asked ---- */
 

@@ -13,7 +13,7 @@
 #include "tools/common/secret_line.h"
 #include "tools/gateways/shared/auth.h"
 
-#define SERVER_IDLE_S 30u
+constexpr uint64_t SERVER_IDLE_S = 30;
 
 /* ---- responses ---- */
 

@@ -6,7 +6,7 @@
 
 #include "tools/commands/status/event_digest.h"
 
-#define LATER_MS 4000 /* after which each burst has ended */
+constexpr uint64_t LATER_MS = 4'000; /* after which each burst has ended */
 
 static event_digest_t *s_digest;
 static FILE *s_file;

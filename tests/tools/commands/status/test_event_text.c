@@ -2,7 +2,7 @@
 #include "tests/tools/cases.h"
 #include "tools/commands/status/event_text.h"
 
-#define NOW_MS 1000000000
+constexpr uint64_t NOW_MS = 1'000'000'000;
 
 static void s_time (const char *text)
 {

@@ -17,11 +17,11 @@
 
 #define NAMED_COUNT 26u /* clients; the story does not show what the others do */
 #define CLIENTS_COUNT (NAMED_COUNT + 60u)
-#define SERVICE_MS 20
+constexpr int64_t SERVICE_MS = 20;
 #define ORDERS_COUNT 1024u
-#define STEP_BYTES 2048u
-#define BEGIN_US UINT64_C (1000000000)
-#define TICK_MS 500
+constexpr uint64_t STEP_BYTES = 2048;
+constexpr uint64_t BEGIN_US = 1'000'000'000;
+constexpr int64_t TICK_MS = 500;
 
 typedef struct {
     service_t service;

@@ -6,7 +6,7 @@
 #include "tools/gateways/redis/jobs/resp_parser.h"
 #include "tools/gateways/redis/lua/script.h"
 
-#define TIMEOUT_MS 2000
+constexpr uint64_t TIMEOUT_MS = 2'000;
 #define MEMBER "\xffs"
 #define SCORED "\xffz"
 

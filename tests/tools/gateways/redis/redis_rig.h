@@ -19,8 +19,8 @@
 #include "tests/tools/cases.h"
 #include "tools/gateways/redis/commands/verb.h"
 
-#define RIG_NOW_MS INT64_C (4000000000000)
-#define RIG_VALUE_BYTES 24u /* the setting limits/value */
+constexpr int64_t RIG_NOW_MS = 4'000'000'000'000;
+constexpr uint64_t RIG_VALUE_BYTES = 24; /* the setting limits/value */
 
 #define WRONG_TYPE "-WRONGTYPE Operation against a key holding the wrong kind of value"
 #define NO_INTEGER "-ERR value is not an integer or out of range"

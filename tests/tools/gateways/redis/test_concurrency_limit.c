@@ -2,7 +2,7 @@
 #include "tests/tools/cases.h"
 #include "tools/gateways/redis/batches/concurrency_limit.h"
 
-#define RUN_MS 20000u
+constexpr uint64_t RUN_MS = 20'000;
 #define OPEN_COUNT 4096u
 
 typedef struct {

@@ -12,9 +12,9 @@
 #define KNOWN_COUNT 64u
 #define SEEDS_COUNT 300u
 #define FAULTS_COUNT 12u
-#define TICK_MS 500u
-#define SILENT_MS 2000u /* after which a member is down */
-#define FRESH_MS 10000u /* of a report */
+constexpr uint64_t TICK_MS = 500;
+constexpr uint64_t SILENT_MS = 2'000; /* after which a member is down */
+constexpr uint64_t FRESH_MS = 10'000; /* of a report */
 #define SETTLE_TICKS 90u
 
 typedef struct {

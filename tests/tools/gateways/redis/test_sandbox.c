@@ -68,7 +68,8 @@ Test (sandbox, keeps_no_large_state)
 /*  Uses twice a run's CPU time without a check, which is how a pause of the machine looks. */
 static void s_pause (void)
 {
-    for (clock_t began = clock (); clock () - began < 2 * SANDBOX_CPU_MS * CLOCKS_PER_SEC / 1000;)
+    for (clock_t began = clock ();
+         clock () - began < 2 * (clock_t) SANDBOX_CPU_MS * CLOCKS_PER_SEC / 1000;)
         ;
 }
 

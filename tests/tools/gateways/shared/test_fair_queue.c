@@ -3,7 +3,7 @@
 #include "tools/gateways/shared/fair_queue.h"
 
 #define PLACES_COUNT 64u
-#define MB (1u << 20)
+constexpr uint64_t MB = 1 << 20;
 
 static fair_queue_t s_queue;
 static fair_entry_t s_entries[512];

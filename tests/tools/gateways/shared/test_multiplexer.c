@@ -4,7 +4,7 @@
 #include "tests/tools/cases.h"
 #include "tools/gateways/shared/multiplexer.h"
 
-#define KB 1024u
+constexpr uint64_t KB = 1024;
 
 static dispatcher_t *s_chosen;
 

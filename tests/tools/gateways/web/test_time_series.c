@@ -2,7 +2,7 @@
 #include "tests/tools/cases.h"
 #include "tools/gateways/web/time_series.h"
 
-#define BEGIN_MS 1000000u
+constexpr uint64_t BEGIN_MS = 1'000'000;
 
 Test (time_series, a_step_has_the_mean_the_sum_or_the_largest)
 {

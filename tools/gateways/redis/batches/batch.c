@@ -9,9 +9,10 @@
 #include "lazy_renewal.h"
 #include "key_turn.h"
 
-#define RUN_MS 10u        /* After this time, a batch takes no further command or EXEC. */
-#define BATCH_CPU_MS 250u /* a batch that computes longer is refused, as it holds up all clients */
-#define SHORT_COUNT 16u   /* A batch with fewer jobs and no script is not timed. */
+constexpr uint64_t RUN_MS = 10; /* After this time, a batch takes no further command or EXEC. */
+/* A batch that computes longer is refused, as it holds up all clients. */
+constexpr uint64_t BATCH_CPU_MS = 250;
+#define SHORT_COUNT 16u /* A batch with fewer jobs and no script is not timed. */
 
 job_t *batch_first_job (const batch_t *self)
 {

@@ -10,7 +10,8 @@
 #include "lazy_renewal.h"
 #include "ordering.h"
 
-#define REQUEST_MIN_MS 500 /* A request gets so much time even if a job's wait is nearly over. */
+/* A request gets so much time even if a job's wait is nearly over. */
+constexpr int REQUEST_MIN_MS = 500;
 
 /*  A request to the nodes is an order_t (multiplexer.h), whose `job` is that of the dispatcher. */
 

@@ -3,7 +3,7 @@
 
 #include <sys/param.h>
 
-#define UNIT_MIN_MS 100u
+constexpr uint64_t UNIT_MIN_MS = 100;
 #define TIMEOUT_UNITS 30u
 #define WRITE_UNITS 7u /* A write waits for up to two flushes, which may have become slow. */
 #define STUCK_UNITS 5u

@@ -10,10 +10,10 @@
 #define PAUSE_COUNT 8u
 /*  With a shorter time-out, `replace` is not used. Its resend must fit into one try, which has only
  *  a quarter of the time-out. */
-#define TIMEOUT_MIN_MS (5 * (int) LIMIT_REPLACE_WAIT_MS)
+constexpr int TIMEOUT_MIN_MS = 5 * LIMIT_REPLACE_WAIT_MS;
 #define NAMES_COUNT 1024u /* of one get */
 #define SHARES_COUNT 64u  /* of other fields; so many in a context cost less than a second read */
-#define FLOOR_BYTES 2048u /* A larger floor is kept without its shares. */
+constexpr uint64_t FLOOR_BYTES = 2048; /* A larger floor is kept without its shares. */
 
 /*  The longest keys have a field for their tail (redis_layout.h), which a batch has to see. */
 static bool s_may_have_tail (const job_queue_t *queue)

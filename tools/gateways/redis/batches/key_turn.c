@@ -6,11 +6,11 @@
 
 #include "messages/memory.h"
 
-#define RIVAL_MS 10000u
-#define PERIOD_MS 500u
-#define GAP_MS (PERIOD_MS / 10)
-#define GAPS_MS (2 * LIMIT_RIVAL_MS)
-#define KEEP_MS 80u
+constexpr uint64_t RIVAL_MS = 10'000;
+constexpr uint64_t PERIOD_MS = 500;
+constexpr uint64_t GAP_MS = PERIOD_MS / 10;
+constexpr uint64_t GAPS_MS = 2 * LIMIT_RIVAL_MS;
+constexpr uint64_t KEEP_MS = 80;
 static_assert (3 * KEEP_MS <= LIMIT_TURN_MS, "a turn outlasts a lost renewal");
 static_assert (GAP_MS < KEEP_MS && GAPS_MS < RIVAL_MS, "a gap lies within one turn");
 /*  A line that moves serves its commands later, but a batch without a turn would defeat others. */

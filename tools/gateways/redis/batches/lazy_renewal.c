@@ -5,7 +5,8 @@
 #include "core/key/context.h"
 
 #define SLIGHT_ONE_IN 100
-#define TIME_MIN_S 100 /* A shorter renewal is seldom slight, and would pay for both requests. */
+/* A shorter renewal is seldom slight, and would pay for both requests. */
+constexpr int64_t TIME_MIN_S = 100;
 
 static bool s_is_getex (const action_t *action)
 {

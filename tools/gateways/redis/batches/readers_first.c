@@ -6,8 +6,8 @@
 #include "ordering.h"
 
 #define LARGE_COUNT 1000u /* items; from here on, a write takes many times as long as a read */
-#define TIME_MAX_MS 1000u /* It fits into a turn, beside its write. */
-#define REST_ONE_IN 16u   /* of the time that is left */
+constexpr uint64_t TIME_MAX_MS = 1'000; /* It fits into a turn, beside its write. */
+#define REST_ONE_IN 16u                 /* of the time that is left */
 
 /*  Returns how long a writer may wait in all, so that the readers cause no refusal. */
 static uint64_t s_budget_ms (const service_t *service)

@@ -7,7 +7,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define TEXT_BYTES 5120u /* as in Redis; the largest sum has 4,933 digits before its point */
+/* This is Redis's limit; the largest sum has 4,933 digits before its point. */
+constexpr uint64_t TEXT_BYTES = 5120;
 #define NO_FLOAT "ERR value is not a valid float"
 
 static bool s_read (bytes_t word, long double *number)

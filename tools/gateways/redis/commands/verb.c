@@ -192,9 +192,9 @@ bool action_check_names (action_t *self, const key_copy_t *key, key_type_t type,
         bytes_t name = self->words[i];
         if (!key_copy_name_fits (type, name))
             fits = resp_error (&self->reply,
-                               RESP_REFUSED
-                               "a field's name has at most %u bytes, and a member 2 fewer; "
-                               "this one has %zu",
+                               RESP_REFUSED "a field's name has at most %" PRIu64
+                                            " bytes, and a member 2 fewer; "
+                                            "this one has %zu",
                                LIMIT_FIELD_BYTES, name.size);
         else if (!key_copy_find (key, name) && *bytes_map_add (&fresh, name, i) == i &&
                  ++count > LIMIT_FIELDS_COUNT)
@@ -256,7 +256,7 @@ bool action_read_pattern (action_t *self, size_t word, bytes_t *pattern)
 {
     *pattern = self->words[word];
     return pattern->size <= LIMIT_REDIS_PATTERN_BYTES ||
-           resp_error (&self->reply, RESP_REFUSED "a pattern has at most %u bytes",
+           resp_error (&self->reply, RESP_REFUSED "a pattern has at most %" PRIu64 " bytes",
                        LIMIT_REDIS_PATTERN_BYTES);
 }
 

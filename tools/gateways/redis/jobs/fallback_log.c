@@ -6,7 +6,7 @@
 
 #include "tools/cli/command.h"
 
-#define PERIOD_MS 60000u
+constexpr uint64_t PERIOD_MS = 60'000;
 
 static void s_explain (fallback_topic_t *topic, const char *why)
 {

@@ -6,7 +6,7 @@
 
 #include "tools/gateways/redis/commands/pattern.h"
 
-#define NAME_BYTES 32u
+constexpr uint64_t NAME_BYTES = 32;
 
 #define NOT_SERVED                                                                            \
     "the gateway serves strings, counters, hashes, sets and sorted sets; the guide redis.md " \

@@ -9,11 +9,11 @@
 #include "messages/memory.h"
 #include "tools/common/resp.h"
 
-#define SIZE_BYTES 4u
-#define LINE_BYTES 65536u
-#define BEFORE_AUTH_BYTES 16384u
-#define KEPT_BYTES 4096u /* of each buffer, between commands */
-#define MIN_BYTES 6u     /* of a word in an array */
+constexpr uint64_t SIZE_BYTES = 4;
+constexpr uint64_t LINE_BYTES = 65'536;
+constexpr uint64_t BEFORE_AUTH_BYTES = 16'384;
+constexpr uint64_t KEPT_BYTES = 4096; /* of each buffer, between commands */
+constexpr uint64_t MIN_BYTES = 6;     /* of a word in an array */
 #define TLS_HANDSHAKE 0x16
 
 void resp_parser_init (resp_parser_t *self)
@@ -132,7 +132,7 @@ static const char *s_take_line (resp_parser_t *self, bytes_t line)
         return "expected '$'";
     if (!valid || number < 0)
         return "invalid bulk length";
-    self->left = (size_t) MIN (number, LIMIT_REDIS_REQUEST_BYTES) + 2;
+    self->left = (size_t) MIN (number, (int64_t) LIMIT_REDIS_REQUEST_BYTES) + 2;
     self->bytes += line.size + self->left;
     self->missing--;
     s_begin_word (self, self->left - 2);

@@ -14,7 +14,7 @@
 
 #include "tools/gateways/redis/commands/verb.h"
 
-#define SESSION_GUARD_MS 60000u
+constexpr uint64_t SESSION_GUARD_MS = 60'000;
 #define SESSION_GUARD_KEYS_COUNT 1024u /* of a connection; a further key replaces the oldest */
 
 typedef struct {

@@ -11,7 +11,7 @@
 #include "tools/gateways/shared/listener.h"
 
 #define KEYS_COUNT 8u /* of one entry */
-#define ENTRY_BYTES ((KEYS_COUNT + 4) * (size_t) LIMIT_KEY_BYTES)
+constexpr uint64_t ENTRY_BYTES = (KEYS_COUNT + 4) * (size_t) LIMIT_KEY_BYTES;
 #define SHOWN_COUNT 10 /* by a SLOWLOG GET without a count */
 #define METRIC "cartwheel_redis_command_duration_seconds"
 

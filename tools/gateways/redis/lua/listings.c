@@ -12,7 +12,7 @@
 #define INTEGERS_COUNT 512      /* Redis sorts a set of up to so many integers. */
 #define SEPARATORS_COUNT 8u     /* A name at the start of a text has fewer. */
 #define DRAW_ID 0u              /* The memos of HRANDFIELD have this id. */
-#define NUMBER_BYTES 48u
+constexpr uint64_t NUMBER_BYTES = 48;
 #define LISTINGS "listings" /* The registry has the tables of this run's listings by this name. */
 
 /* ---- what the first run leaves to the trials ---- */

@@ -2,12 +2,15 @@
 #include "sandbox.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
-#define HOOK_COUNT 100     /* The hook runs after so many instructions. */
-#define LARGE_BYTES 65536u /* One instruction may take long on a string or table of this size. */
-#define PIECE_BYTES 256u   /* The compiler reads so much between two checks of the time. */
+#define HOOK_COUNT 100 /* The hook runs after so many instructions. */
+/* One instruction may take long on a string or table of this size. */
+constexpr uint64_t LARGE_BYTES = 65'536;
+/* The compiler reads so much between two checks of the time. */
+constexpr uint64_t PIECE_BYTES = 256;
 #define CHUNK_NAME "@user_script"
 #define WITHHELD_GLOBALS                                                                          \
     "_G _VERSION cmsgpack collectgarbage coroutine gcinfo getmetatable load loadstring rawequal " \
@@ -34,7 +37,8 @@ static bool s_admits (sandbox_t *self, size_t bytes)
     if (!large && !s_is_late (run))
         return true;
     run->refused = true;
-    snprintf (self->error, sizeof self->error, "a script has at most %u %s; do less in one script",
+    snprintf (self->error, sizeof self->error,
+              "a script has at most %" PRIu64 " %s; do less in one script",
               large ? SANDBOX_BYTES >> 20 : SANDBOX_CPU_MS,
               large ? "MiB of memory" : "ms of CPU time");
     return false;

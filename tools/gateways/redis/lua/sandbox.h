@@ -17,9 +17,9 @@
 #include "cpu_meter.h"
 #include "messages/bytes.h"
 
-#define SANDBOX_CPU_MS 50u
-#define SANDBOX_BYTES (16u << 20)     /* A run may add so much to the state. */
-#define SANDBOX_KEPT_BYTES (2u << 20) /* A larger state is not kept. */
+constexpr uint64_t SANDBOX_CPU_MS = 50;
+constexpr uint64_t SANDBOX_BYTES = 16 << 20;     /* A run may add so much to the state. */
+constexpr uint64_t SANDBOX_KEPT_BYTES = 2 << 20; /* A larger state is not kept. */
 
 typedef enum {
     SANDBOX_DONE,

@@ -20,7 +20,7 @@
 
 /*  When the master is lost, the next rank has this long to notice that too, and to stop following.
  *  Without the wait, each gateway would name itself for a moment. */
-#define GROUP_CHOICE_SUCCESSION_MS 1500u
+constexpr uint64_t GROUP_CHOICE_SUCCESSION_MS = 1'500;
 /*  So many searches in a row must miss a member, beyond those that it takes to ask each node. */
 #define GROUP_CHOICE_MISSES_COUNT 20u
 

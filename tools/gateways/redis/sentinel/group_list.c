@@ -5,7 +5,8 @@
 
 #include "tools/common/print.h"
 
-#define FRESH_MS 10000u /* An older report has been replaced, or its gateway is gone. */
+/* An older report has been replaced, or its gateway is gone. */
+constexpr uint64_t FRESH_MS = 10'000;
 
 static bool s_read_address (bytes_t text, endpoint_t *address)
 {

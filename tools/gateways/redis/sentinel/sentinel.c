@@ -1,6 +1,7 @@
 /*  sentinel.c - see sentinel.h. */
 #include "sentinel.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 
 #include "sentinel_group.h"
@@ -31,7 +32,8 @@ static command_exit_t s_check_group (sentinel_t *self, const options_t *options)
     bool plain = !strcmp (ascii, self->group) && strlen (ascii) <= LIMIT_NAME_BYTES;
     free (ascii);
     if (!plain || strchr (self->name, ' '))
-        command_say ("--sentinel-group takes up to %u ASCII characters, and a --sentinel-name "
+        command_say ("--sentinel-group takes up to %" PRIu64
+                     " ASCII characters, and a --sentinel-name "
                      "without blanks",
                      LIMIT_NAME_BYTES);
     else if (endpoint_wildcard (&self->master))

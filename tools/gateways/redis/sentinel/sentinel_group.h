@@ -13,7 +13,7 @@
 #include "tools/gateways/redis/jobs/job.h"
 #include "group_list.h"
 
-#define SENTINEL_GROUP_ID_BYTES 41u
+constexpr uint64_t SENTINEL_GROUP_ID_BYTES = 41;
 
 typedef struct sentinel_group sentinel_group_t;
 

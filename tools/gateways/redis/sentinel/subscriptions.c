@@ -1,6 +1,7 @@
 /*  subscriptions.c - see subscriptions.h. */
 #include "subscriptions.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 
 #include "client/clock.h"
@@ -9,9 +10,9 @@
 
 /*  The port needs no password, so a connection may hold little. Redis has about 40 events. */
 #define SUBSCRIPTIONS_COUNT 64u
-#define NAME_BYTES 64u
+constexpr uint64_t NAME_BYTES = 64;
 /*  Without a group nothing is published, and Jedis asks again only when its subscription ends. */
-#define SUBSCRIPTION_MS 2000u
+constexpr uint64_t SUBSCRIPTION_MS = 2'000;
 
 enum { CHANNEL, PATTERN }; /* variants */
 
@@ -60,7 +61,8 @@ static bool s_subscribe (job_t *self)
         bool known = s_find (self, name) != NULL;
         if (!known && (caller->channels == SUBSCRIPTIONS_COUNT || name->size > NAME_BYTES))
             return !resp_error (&action->reply,
-                                "ERR a connection has at most %u subscriptions of %u bytes each",
+                                "ERR a connection has at most %u subscriptions of %" PRIu64
+                                " bytes each",
                                 SUBSCRIPTIONS_COUNT, NAME_BYTES);
         if (!known) {
             caller->subscriptions = memory_resize (caller->subscriptions, caller->channels + 1,
