@@ -3,10 +3,10 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "client.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "short.h"
 
 /*  The size of cw_call_options_t in the first release that has it. */
@@ -17,7 +17,7 @@ static cw_call_options_t s_more (const call_job_t *self)
 {
     cw_call_options_t more = {0};
     if (self->with && self->with_bytes >= FIRST_OPTIONS_BYTES)
-        memcpy (&more, self->with, MIN (self->with_bytes, sizeof more));
+        memcpy (&more, self->with, MIN_OF (self->with_bytes, sizeof more));
     return more;
 }
 

@@ -5,9 +5,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "messages/number.h"
 
 /*  The most that names, numbers and MessagePack add to a request, and to each of its changes. */
@@ -417,8 +417,8 @@ bool data_exceeds (const request_t *request, uint64_t max, char message[CALL_MES
     bool several = request->changes.count > 0;
     uint64_t size = data_value_bytes (request);
     if (several) { /* the limit of a message: docs/reference/protocol.md, Transport */
-        max = MIN (max, LIMIT_VALUE_BYTES);
-        max += MAX (max, 1u << 20);
+        max = MIN_OF (max, LIMIT_VALUE_BYTES);
+        max += MAX_OF (max, 1u << 20);
     }
     if (size > max)
         snprintf (message, CALL_MESSAGE_CHARS,

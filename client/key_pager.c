@@ -3,7 +3,6 @@
 
 #include <assert.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "answer.h"
 #include "blocking.h"
@@ -11,6 +10,7 @@
 #include "client.h"
 #include "client/loop/loop.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "process.h"
 
 #define MALFORMED "the reply is malformed: it is no list of keys"
@@ -44,7 +44,7 @@ request_t key_pager_request (const key_pager_t *self)
     if (self->limit)
         GIVE (request, &request, limit, self->limit);
     /* A node refuses a prefix that is longer than any key. key_pager_take compares the rest. */
-    size_t size = self->prefix.size < LIMIT_KEY_BYTES ? self->prefix.size : LIMIT_KEY_BYTES;
+    size_t size = MIN_OF (self->prefix.size, LIMIT_KEY_BYTES);
     if (size)
         GIVE (request, &request, prefix, bytes_view (self->prefix.data, size));
     return request;
@@ -172,7 +172,7 @@ cw_status_t key_pager_next_from (key_pager_t *self, cw_client_t *client, key_pre
 static size_t s_next_width (const cw_client_t *client, size_t width, uint64_t took_ms)
 {
     bool quick = took_ms <= (uint64_t) client->timeout_ms / QUICK_SHARE;
-    return quick ? MIN (2 * width, KEY_PREFETCH_COUNT) : MAX (width / 2, 1);
+    return quick ? MIN_OF (2 * width, KEY_PREFETCH_COUNT) : MAX_OF (width / 2, 1);
 }
 
 cw_status_t key_pager_next_ahead (key_pager_t *self, cw_client_t *client, key_prefetch_t *prefetch,
@@ -182,11 +182,11 @@ cw_status_t key_pager_next_ahead (key_pager_t *self, cw_client_t *client, key_pr
     bool asks = prefetch->taken == prefetch->count && self->after.size == 0;
     if (asks && self->width > 1)
         key_pager_prefetch (self, client, prefetch,
-                            MIN (self->width, partitions - self->partition));
+                            MIN_OF (self->width, partitions - self->partition));
     bool prefetched = key_pager_is_prefetched (self, prefetch);
     cw_status_t status = key_pager_next_from (self, client, prefetch, page);
     if (asks)
-        self->width = s_next_width (client, MAX (self->width, 1), clock_now_ms () - began_ms);
+        self->width = s_next_width (client, MAX_OF (self->width, 1), clock_now_ms () - began_ms);
     if (status == CW_OK || !prefetched)
         return status;
     key_prefetch_clear (prefetch); /* The other requests may have been the cause. */

@@ -2,11 +2,11 @@
 #include <assert.h>
 #include <locale.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "call_report.h"
 #include "member_name.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "messages/score.h"
 #include "single.h"
 
@@ -78,7 +78,7 @@ cw_status_t cw_top (cw_client_t *self, const void *key, size_t key_size, size_t 
     assert (self && key && top);
     call_report_t *report = call_report_begin (self, "top", key, key_size);
     rank_span_t span = {};
-    GIVE (rank_span, &span, first, -(int64_t) MIN (count, LIMIT_RANK));
+    GIVE (rank_span, &span, first, -(int64_t) MIN_OF (count, LIMIT_RANK));
     GIVE (rank_span, &span, last, -1);
     cw_top_t read = {0};
     get_reply_t got = {0};

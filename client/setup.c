@@ -5,11 +5,11 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "client/loop/loop.h"
 #include "client/routing/direct_routing.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "mode.h"
 #include "node_list.h"
 #include "process.h"
@@ -26,7 +26,7 @@ static int s_link_all (cw_client_t *self, const char *endpoints, const cw_certif
 {
     char *copy = node_list_complete (endpoints), *state = NULL;
     char *word = strtok_r (copy, " ", &state);
-    size_t max = self->own ? MIN (nodes_count, CLIENT_ENDPOINTS_COUNT) : CLIENT_ENDPOINTS_COUNT;
+    size_t max = self->own ? MIN_OF (nodes_count, CLIENT_ENDPOINTS_COUNT) : CLIENT_ENDPOINTS_COUNT;
     for (; word && self->given < max && strlen (word) <= LIMIT_ENDPOINT_BYTES;
          word = strtok_r (NULL, " ", &state)) {
         call_add_link (self, word, self->own ? nodes[self->given].public_key : NULL);

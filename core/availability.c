@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "vote_rule.h"
 
 /*  The requests that a member can serve. */
@@ -91,7 +92,7 @@ static ability_t *s_abilities (const ring_t *ring, uint8_t refuses, availability
 
 static void s_min (uint64_t *min, uint64_t value)
 {
-    *min = value < *min ? value : *min;
+    *min = MIN_OF (value, *min);
 }
 
 /*  Adds one partition to the totals. */

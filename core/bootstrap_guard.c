@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "ring.h"
 #include "row.h"
 
@@ -111,7 +112,7 @@ bool bootstrap_guard_permits (const bootstrap_guard_t *self, uint64_t now_us)
 
 size_t bootstrap_guard_choose (const bootstrap_guard_t *self, rng_t *rng, bytes_t *some)
 {
-    size_t count = self->count < BOOTSTRAP_GUARD_ASKED ? self->count : BOOTSTRAP_GUARD_ASKED;
+    size_t count = MIN_OF (self->count, BOOTSTRAP_GUARD_ASKED);
     size_t first = count < self->count ? (size_t) rng_below (rng, self->count) : 0;
     for (size_t i = 0; i < count; i++)
         some[i] = self->contacts[(first + i) % self->count];

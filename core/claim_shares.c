@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "apportion.h"
 
 typedef struct {
@@ -26,11 +27,6 @@ typedef struct {
     uint32_t count;
     uint32_t *next; /* of each assignee: the next one in its group */
 } groups_t;
-
-static uint32_t s_min (uint32_t one, uint32_t other)
-{
-    return one < other ? one : other;
-}
 
 static groups_t s_group (const claim_t *self)
 {
@@ -65,7 +61,7 @@ static uint32_t s_zone_places (claim_t *self, const groups_t *groups, uint32_t z
     memset (self->rooms, 0, self->zones * sizeof *self->rooms);
     for (const group_t *group = groups->items; group < groups->items + groups->count; group++) {
         uint32_t *room = &self->rooms[group->zone];
-        uint32_t more = s_min (s_min (group->members, machine_max), zone_max - *room);
+        uint32_t more = MIN_OF (MIN_OF (group->members, machine_max), zone_max - *room);
         *room += more;
         places += more;
     }
@@ -78,7 +74,7 @@ static uint32_t s_machine_places (claim_t *self, const groups_t *groups, uint32_
     uint32_t places = 0;
     memset (self->rooms, 0, self->count * sizeof *self->rooms);
     for (const group_t *group = groups->items; group < groups->items + groups->count; group++) {
-        uint32_t more = s_min (group->members, machine_max - self->rooms[group->machine]);
+        uint32_t more = MIN_OF (group->members, machine_max - self->rooms[group->machine]);
         self->rooms[group->machine] += more;
         places += more;
     }
@@ -122,7 +118,7 @@ static uint32_t s_share_zone (claim_t *self, const groups_t *groups, uint32_t fi
     for (; first + count < groups->count && ours[count].zone == ours->zone; count++) {
         self->weights[count] = ours[count].units;
         self->rooms[count] =
-            s_min (ours[count].members, self->assignment.machine_max) * self->partitions;
+            MIN_OF (ours[count].members, self->assignment.machine_max) * self->partitions;
     }
     apportion (self->weights, self->rooms, totals + first, count, total);
     return first + count;
@@ -152,8 +148,8 @@ void claim_share (claim_t *self)
         self->assignees[i].share = 0;
     }
     groups_t groups = s_group (self);
-    s_limit (self, &groups, s_min (present, self->n));
-    uint32_t *of_zones = s_share_zones (self, &groups, s_min (present, self->n));
+    s_limit (self, &groups, MIN_OF (present, self->n));
+    uint32_t *of_zones = s_share_zones (self, &groups, MIN_OF (present, self->n));
     uint32_t *of_groups = memory_new (groups.count, sizeof *of_groups);
     for (uint32_t i = 0; i < groups.count;)
         i = s_share_zone (self, &groups, i, of_zones[groups.items[i].zone], of_groups);

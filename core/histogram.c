@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "messages/minmax.h"
+
 #define SUB_BITS 6
 #define SUB_COUNT (1u << SUB_BITS)
 
@@ -69,7 +71,7 @@ uint64_t histogram_percentile (const histogram_t *self, double percent)
         seen += self->buckets[i];
         if (seen >= rank) {
             uint64_t ceiling = s_ceiling (i);
-            return ceiling < self->max_us ? ceiling : self->max_us;
+            return MIN_OF (ceiling, self->max_us);
         }
     }
     return self->max_us;

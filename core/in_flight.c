@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "messages/minmax.h"
+
 void in_flight_init (in_flight_t *self, size_t max, uint64_t seed)
 {
     memset (self, 0, sizeof *self);
@@ -124,5 +126,5 @@ bool in_flight_expire (in_flight_t *self, uint64_t now_us, in_flight_entry_t *en
 uint64_t in_flight_wake_us (const in_flight_t *self, uint64_t now_us)
 {
     uint64_t pause_us = rate_limit_wake_us (&self->rate_limit, now_us);
-    return pause_us < self->due_us ? pause_us : self->due_us;
+    return MIN_OF (pause_us, self->due_us);
 }

@@ -2,6 +2,7 @@
 #include "key_pace.h"
 
 #include "messages/limits.h"
+#include "messages/minmax.h"
 
 #define BASE_KEYS 96u  /* a second on a node's disk, ... */
 #define SLICE_KEYS 64u /* ... and so many more for each slice */
@@ -13,7 +14,7 @@ constexpr uint64_t BUSY_US = 3'000'000;      /* longer than the time between two
 /*  The bucket holds the keys of a second, and at least one batch. */
 static int64_t s_capacity (const key_pace_t *self)
 {
-    return (int64_t) (self->rate > LIMIT_PURGE_COUNT ? self->rate : LIMIT_PURGE_COUNT) * KEY_TOKENS;
+    return (int64_t) MAX_OF (self->rate, LIMIT_PURGE_COUNT) * KEY_TOKENS;
 }
 
 static void s_add (key_pace_t *self, int64_t tokens)
@@ -31,7 +32,7 @@ static void s_fill (key_pace_t *self, uint64_t now_us)
     uint64_t passed_us = now_us - self->filled_us;
     if (self->tokens < 0)
         self->busy_us = now_us + BUSY_US;
-    s_add (self, (int64_t) (self->rate * (passed_us < FILL_US_MAX ? passed_us : FILL_US_MAX)));
+    s_add (self, (int64_t) (self->rate * MIN_OF (passed_us, FILL_US_MAX)));
     self->filled_us = now_us;
 }
 

@@ -3,6 +3,8 @@
 
 #include <assert.h>
 
+#include "messages/minmax.h"
+
 #define SLICES_FIRST 2u
 constexpr uint64_t SLICE_BYTES = 64 * 1024; /* of states, in SLICE_US */
 constexpr uint64_t SLICE_US = 100'000;
@@ -24,7 +26,7 @@ void rate_limit_init (rate_limit_t *self, size_t max)
 
 void rate_limit_set (rate_limit_t *self, uint32_t slices)
 {
-    self->slices = slices == 0 ? 1 : slices > LIMIT_SLICES_COUNT ? LIMIT_SLICES_COUNT : slices;
+    self->slices = slices == 0 ? 1 : MIN_OF (slices, LIMIT_SLICES_COUNT);
     if (self->slices == LIMIT_SLICES_COUNT)
         self->free_us = 0;
 }
@@ -39,7 +41,7 @@ uint32_t rate_limit_floor (uint32_t slices, uint64_t rate)
 
 uint64_t rate_limit_min (uint64_t rate)
 {
-    return rate > SLICE_RATE ? rate : SLICE_RATE;
+    return MAX_OF (rate, SLICE_RATE);
 }
 
 /*  Whether clients wait. */
@@ -57,14 +59,13 @@ static uint64_t s_time_us (const rate_limit_t *self, size_t bytes)
 bool rate_limit_is_free (const rate_limit_t *self, uint64_t now_us)
 {
     uint64_t min_us = s_time_us (self, BURST_BYTES);
-    return self->free_us <= now_us + (min_us > BURST_US ? min_us : BURST_US);
+    return self->free_us <= now_us + MAX_OF (min_us, BURST_US);
 }
 
 /*  `max`, or fewer while clients wait (rate_limit.h). */
 static size_t s_states (const rate_limit_t *self, size_t max)
 {
-    size_t few =
-        self->slices * SLICE_WINDOW > FEW_STATES ? self->slices * SLICE_WINDOW : FEW_STATES;
+    size_t few = MAX_OF (self->slices * SLICE_WINDOW, FEW_STATES);
     return s_is_narrow (self) && max > few ? few : max;
 }
 
@@ -119,7 +120,7 @@ size_t rate_limit_batch (const rate_limit_t *self, size_t max)
 size_t rate_limit_concurrency (const rate_limit_t *self, size_t max)
 {
     size_t partitions = (self->slices + 1) / 2;
-    return partitions < max ? partitions : max;
+    return MIN_OF (partitions, max);
 }
 
 uint64_t rate_limit_wake_us (const rate_limit_t *self, uint64_t now_us)

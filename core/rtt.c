@@ -6,6 +6,8 @@
 
 #include <assert.h>
 
+#include "messages/minmax.h"
+
 #define GAIN_MEAN 8
 #define GAIN_DEVIATION 4
 #define DEVIATIONS 4
@@ -45,8 +47,8 @@ uint64_t rtt_timeout (const rtt_t *self, uint64_t min_us, uint64_t max_us)
     if (self->mean_us == 0)
         return max_us;
     uint64_t margin_us = DEVIATIONS * self->deviation_us;
-    uint64_t timeout_us = self->mean_us + (margin_us > min_us ? margin_us : min_us);
-    return timeout_us < max_us ? timeout_us : max_us;
+    uint64_t timeout_us = self->mean_us + MAX_OF (margin_us, min_us);
+    return MIN_OF (timeout_us, max_us);
 }
 
 bool rtt_is_farther (uint64_t one_us, uint64_t other_us)

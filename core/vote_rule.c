@@ -1,10 +1,12 @@
 /*  vote_rule.c - see vote_rule.h. */
 #include "vote_rule.h"
 
+#include "messages/minmax.h"
+
 uint8_t vote_rule_majority (uint8_t open, uint32_t given)
 {
     uint32_t need = given > open / 2u ? given : open / 2u + 1;
-    return need < open ? (uint8_t) need : open;
+    return (uint8_t) MIN_OF (need, open);
 }
 
 static void s_add_slot (vote_rule_t *self, const slot_t *row, uint16_t bit)
@@ -60,7 +62,7 @@ static int s_margin (const vote_rule_t *self, const vote_region_t *region, unsig
         (int) machines_count_slots (&self->coshards, answered & region->ready) - region->majority;
     int all = (int) machines_count_slots (&self->coshards, answered & region->slots) -
               region->majority - region->opening;
-    return ready < all ? ready : all;
+    return MIN_OF (ready, all);
 }
 
 unsigned vote_rule_agreed (const vote_rule_t *self, unsigned answered)

@@ -27,6 +27,7 @@ libmessages_a_SOURCES = \
 	%D%/limits.h \
 	%D%/memory.c %D%/memory.h \
 	%D%/message.c %D%/message.h \
+	%D%/minmax.h \
 	%D%/number.c %D%/number.h \
 	%D%/pack.c %D%/pack.h \
 	%D%/patch.c %D%/patch.h \

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "memory.h"
+#include "minmax.h"
 
 constexpr uint64_t BUFFER_MIN_BYTES = 256;
 
@@ -99,7 +100,7 @@ bool bytes_equal (bytes_t a, bytes_t b)
 
 int bytes_compare (bytes_t a, bytes_t b)
 {
-    size_t shared = a.size < b.size ? a.size : b.size;
+    size_t shared = MIN_OF (a.size, b.size);
     int order = shared == 0 ? 0 : memcmp (a.data, b.data, shared);
     if (order != 0 || a.size == b.size)
         return order;

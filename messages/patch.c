@@ -10,7 +10,7 @@
  */
 #include "patch.h"
 
-#include <sys/param.h>
+#include "minmax.h"
 
 constexpr uint64_t NUMBER_BYTES = 4;
 constexpr uint64_t STEP_BYTES = 3 * NUMBER_BYTES;
@@ -26,7 +26,7 @@ constexpr uint64_t LONG_BYTES = 8 * NEAR_BYTES;
 
 size_t patch_common (bytes_t a, bytes_t b)
 {
-    size_t max = a.size < b.size ? a.size : b.size, size = 0;
+    size_t max = MIN_OF (a.size, b.size), size = 0;
     for (size_t block = COMPARED_BYTES; block > 1; block /= COMPARED_SHARE)
         while (max - size >= block && memcmp (a.data + size, b.data + size, block) == 0)
             size += block;
@@ -48,7 +48,7 @@ typedef struct {
 static size_t s_search (maker_t *self, const uint8_t *sample, size_t reach)
 {
     const uint8_t *base = self->base.data;
-    size_t ahead = MIN (reach, self->base.size - self->from);
+    size_t ahead = MIN_OF (reach, self->base.size - self->from);
     const uint8_t *found = memmem (base + self->from, ahead, sample, SAMPLE_BYTES);
     self->work += found != NULL ? (size_t) (found - base) - self->from : reach;
     if (found == NULL)
@@ -60,8 +60,8 @@ static size_t s_search (maker_t *self, const uint8_t *sample, size_t reach)
 static patch_step_t s_match (maker_t *self, bytes_t rest, size_t span, size_t reach)
 {
     bytes_t base = self->base;
-    for (size_t at = 0; at + SAMPLE_BYTES <= MIN (span, rest.size) && at / 2 <= self->max_bytes &&
-                        self->work / PASSES_MAX < base.size;
+    for (size_t at = 0; at + SAMPLE_BYTES <= MIN_OF (span, rest.size) &&
+                        at / 2 <= self->max_bytes && self->work / PASSES_MAX < base.size;
          at = 2 * at + SAMPLE_BYTES) {
         size_t offset = s_search (self, rest.data + at, reach);
         if (offset == SIZE_MAX)

@@ -6,6 +6,7 @@
 
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 typedef struct entry {
     queued_frame_t frame;
@@ -61,7 +62,7 @@ static size_t s_rest (const connection_t *connection)
 size_t bottleneck_segment (const bottleneck_t *self)
 {
     size_t rest = self->first ? s_rest (self->first) : 0;
-    return rest < BOTTLENECK_SEGMENT_BYTES ? rest : BOTTLENECK_SEGMENT_BYTES;
+    return MIN_OF (rest, BOTTLENECK_SEGMENT_BYTES);
 }
 
 bool bottleneck_send (bottleneck_t *self, queued_frame_t *frame)

@@ -11,6 +11,7 @@
 #include "faults.h"
 #include "simulator/checkers/replies.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "sim_node.h"
 #include "simulator/checkers/open_regions.h"
 #include "simulator/checkers/read_quorum.h"
@@ -303,7 +304,7 @@ static uint8_t s_quorum (const sim_t *sim, client_t *self, uint8_t usual)
     if (sim->plan.first_n > 0)
         return usual;
     uint32_t nodes = membership_nodes (sim);
-    uint32_t max = sim->plan.settings.n < nodes ? sim->plan.settings.n : nodes;
+    uint32_t max = MIN_OF (sim->plan.settings.n, nodes);
     bool read = usual == 0; /* a removed node may not know that yet, and must not answer alone */
     bool alone = sim->plan.founds_alone || scenario_merges (&sim->plan) ||
                  (read && scenario_expels (&sim->plan));
@@ -319,7 +320,7 @@ static size_t s_value_size (const sim_t *sim, client_t *self)
     size_t max = sim->plan.settings.value_bytes;
     uint64_t kind = rng_below (&self->rng, 200);
     if (kind == 0)
-        return max > 100000 ? 100000 : max;
+        return MIN_OF (max, 100000);
     if (kind < 10)
         return HISTORY_VALUE_BYTES;
     return HISTORY_VALUE_BYTES + rng_below (&self->rng, sim->plan.value_bytes);

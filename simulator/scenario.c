@@ -1,6 +1,8 @@
 /*  scenario.c - see scenario.h. */
 #include "scenario.h"
 
+#include "messages/minmax.h"
+
 #define MILLION 1000000u
 
 const char *fault_name (fault_t fault)
@@ -36,8 +38,8 @@ uint64_t scenario_wait (rng_t *rng, uint64_t mean_us)
     uint64_t max = mean_us * 4;
     uint64_t a = rng_below (rng, max + 1), b = rng_below (rng, max + 1),
              c = rng_below (rng, max + 1);
-    uint64_t min = a < b ? a : b;
-    return 1 + (min < c ? min : c);
+    uint64_t min = MIN_OF (a, b);
+    return 1 + MIN_OF (min, c);
 }
 
 uint64_t scenario_magnitude (rng_t *rng, uint64_t min, uint64_t max)
@@ -47,7 +49,7 @@ uint64_t scenario_magnitude (rng_t *rng, uint64_t min, uint64_t max)
         doublings++;
     uint64_t value = min << rng_below (rng, doublings + 1);
     value += rng_below (rng, value);
-    return value < max ? value : max;
+    return MIN_OF (value, max);
 }
 
 bool scenario_loses (const scenario_t *self)

@@ -1,6 +1,8 @@
 /*  service_times.c - see service_times.h. */
 #include "service_times.h"
 
+#include "messages/minmax.h"
+
 #define LIGHTER 6u /* Other actors than the replica are so many times faster. */
 #define BLOCKS_ONE_IN 8u
 
@@ -38,6 +40,5 @@ bool service_times_end_late (const sim_t *sim, role_id_t role)
 
 uint64_t service_times_still_us (const node_t *node, const actor_t *actor)
 {
-    return actor->stalled_until_us > node->paused_until_us ? actor->stalled_until_us
-                                                           : node->paused_until_us;
+    return MAX_OF (actor->stalled_until_us, node->paused_until_us);
 }

@@ -2,9 +2,9 @@
 #include "sick_node.h"
 
 #include <assert.h>
-#include <sys/param.h>
 
 #include "network.h"
+#include "messages/minmax.h"
 
 #define RESENDS_COUNT 4u /* Together they take less than the silence that breaks a connection. */
 
@@ -46,8 +46,8 @@ void sick_node_stutter (sim_t *sim, node_t *node)
 {
     if (node->sickness.pause_us == 0 || node->stutter_us != sim->now_us)
         return;
-    node->paused_until_us = MAX (node->paused_until_us, sim->now_us + node->sickness.pause_us);
-    node->resumed_us = MAX (node->resumed_us, node->paused_until_us);
+    node->paused_until_us = MAX_OF (node->paused_until_us, sim->now_us + node->sickness.pause_us);
+    node->resumed_us = MAX_OF (node->resumed_us, node->paused_until_us);
     node->stutter_us += node->sickness.period_us;
     sim->score.faults[FAULT_PAUSE]++;
     sim_after (sim, node->sickness.period_us,

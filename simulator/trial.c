@@ -12,6 +12,7 @@
 #include "disk_faults.h"
 #include "simulator/checkers/lost_disks.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "sim_node.h"
 #include "simulator/checkers/inventory.h"
 
@@ -34,12 +35,11 @@ static void s_plan_settings (scenario_t *plan)
     for (size_t i = 1; i < plan->nodes_count; i++) {
         const settings_t *own = &plan->own[i];
         settings_t *all = &plan->settings;
-        all->durability = own->durability > all->durability ? own->durability : all->durability;
-        all->timeout_ms = own->timeout_ms > all->timeout_ms ? own->timeout_ms : all->timeout_ms;
-        all->value_bytes =
-            own->value_bytes < all->value_bytes ? own->value_bytes : all->value_bytes;
-        all->repair_s = own->repair_s > all->repair_s ? own->repair_s : all->repair_s;
-        all->grace_s = own->grace_s > all->grace_s ? own->grace_s : all->grace_s;
+        all->durability = MAX_OF (own->durability, all->durability);
+        all->timeout_ms = MAX_OF (own->timeout_ms, all->timeout_ms);
+        all->value_bytes = MIN_OF (own->value_bytes, all->value_bytes);
+        all->repair_s = MAX_OF (own->repair_s, all->repair_s);
+        all->grace_s = MAX_OF (own->grace_s, all->grace_s);
         if (own->hints_bytes < all->hints_bytes)
             all->hints_bytes = own->hints_bytes;
         if (own->in_flight_count < all->in_flight_count)
@@ -90,8 +90,8 @@ static void s_plan (scenario_t *plan, const trial_order_t *order, bool regions)
     } else if (order->replicas > 0) {
         settings_t *all = &plan->settings;
         plan->first_n = all->n;
-        plan->min_n = order->replicas < all->n ? order->replicas : all->n;
-        all->n = order->replicas > all->n ? order->replicas : all->n;
+        plan->min_n = (uint8_t) MIN_OF (order->replicas, all->n);
+        all->n = (uint8_t) MAX_OF (order->replicas, all->n);
         all->r = all->w = 1;
     }
     /* With lower limits a node may refuse requests even after it has detected all failures. */
@@ -207,8 +207,8 @@ static bool s_is_on (const trial_t *self, size_t index)
 static void s_cut (sim_t *sim, size_t a, size_t b, uint64_t until_us)
 {
     uint64_t *there = &sim->links[a][b].dead_until_us, *back = &sim->links[b][a].dead_until_us;
-    *there = *there > until_us ? *there : until_us;
-    *back = *back > until_us ? *back : until_us;
+    *there = MAX_OF (*there, until_us);
+    *back = MAX_OF (*back, until_us);
 }
 
 static void s_lose (trial_t *self, node_t *node)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "workload.h"
 
 /* The time to notice a broken connection, or to try another one. */
@@ -144,7 +145,7 @@ static void s_go_on (sim_t *sim, uint32_t client, bool same)
     operation_t *operation = &s_users (sim)->operations[client];
     client_t *self = &sim->clients[client];
     uint64_t max_us = (uint64_t) sim->plan.settings.timeout_ms * 1000 * PATIENCE;
-    max_us = max_us < PATIENCE_MIN_US ? PATIENCE_MIN_US : max_us;
+    max_us = MAX_OF (max_us, PATIENCE_MIN_US);
     bool write = operation->op != OP_GET;
     if (operation->tries > sim->plan.nodes_count + write ||
         sim->now_us - operation->began_us > max_us) {

@@ -17,6 +17,7 @@
 #include "file_limit.h"
 #include "folder_pin.h"
 #include "messages/limits.h"
+#include "messages/minmax.h"
 
 #define FILE_MODE 0640
 #define USAGE_MAX_DEPTH 4
@@ -45,7 +46,7 @@ ssize_t folder_load (const char *folder, const char *name, char *text, size_t si
         return -1;
     ssize_t got = read (file, text, size - 1);
     close (file);
-    got = got > 0 ? got : 0;
+    got = MAX_OF (got, 0);
     text[got] = '\0';
     return got;
 }

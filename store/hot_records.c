@@ -7,6 +7,7 @@
 #include <xxhash.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 #define WAYS 8u /* places that a key can have; no two of them have the same tag */
 constexpr uint64_t PLACE_BYTES = 256; /* of the ring, for each place */
@@ -82,8 +83,8 @@ hot_records_t *hot_records_new (uint64_t cache_bytes)
 {
     hot_records_t *self = memory_new (1, sizeof *self);
     uint64_t bytes = cache_bytes / HOT_RECORDS_SHARE;
-    bytes = bytes < HOT_RECORDS_BYTES_MAX ? bytes : HOT_RECORDS_BYTES_MAX;
-    bytes = bytes > HOT_RECORDS_BYTES_MIN ? bytes : HOT_RECORDS_BYTES_MIN;
+    bytes = MIN_OF (bytes, HOT_RECORDS_BYTES_MAX);
+    bytes = MAX_OF (bytes, HOT_RECORDS_BYTES_MIN);
     self->places = (size_t) bytes / PLACE_BYTES / WAYS * WAYS;
     self->ring_bytes = self->places * PLACE_BYTES;
     self->ring = memory_resize (NULL, self->ring_bytes, 1);

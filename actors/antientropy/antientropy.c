@@ -13,6 +13,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "antientropy_state.h"
 
 #define ACTIVE_COUNT 4u  /* exchanges at once, without those that rest */
@@ -79,7 +80,7 @@ static size_t s_rebuilds_max (const antientropy_t *self)
     size_t slices = self->in_flight.rate_limit.slices;
     if (self->last_copy_failed || slices < REBUILDS_FEW)
         return REBUILDS_FEW;
-    return slices < REBUILDS_COUNT ? slices : REBUILDS_COUNT;
+    return MIN_OF (slices, REBUILDS_COUNT);
 }
 
 /*  Ends a comparison that is over or `aborted`, and returns its pair to the task that began it. */

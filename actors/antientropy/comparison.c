@@ -6,6 +6,7 @@
 
 #include "messages/memory.h"
 #include "core/merkle.h"
+#include "messages/minmax.h"
 #include "antientropy_state.h"
 
 constexpr uint64_t BRANCHES_US = 2'000'000;
@@ -298,7 +299,7 @@ static void s_take_leaves (comparison_t *self, antientropy_t *actor)
     }
     rate_limit_spend (&actor->in_flight.rate_limit,
                       ENTRY_BYTES * (here->entries.count + there->entries.count), actor->now_us);
-    size_t covered = here->covered < there->covered ? here->covered : there->covered;
+    size_t covered = MIN_OF (here->covered, there->covered);
     uint32_t last = self->leaves[self->leaves_next + covered - 1];
     uint32_t partitions = ring_identity (actor->ring)->partitions;
     size_t count;

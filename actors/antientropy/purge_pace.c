@@ -1,6 +1,8 @@
 /*  purge_pace.c - see purge_pace.h. */
 #include "purge_pace.h"
 
+#include "messages/minmax.h"
+
 constexpr uint64_t DEMAND_MS = 8'000; /* The demand is a moving average over this time. */
 /* Searches were stopped, and the writes since are not recent. */
 constexpr uint64_t DEMAND_GAP_MS = 30'000;
@@ -17,7 +19,7 @@ void purge_pace_follow (purge_pace_t *self, const ring_t *ring)
     /* Only the first owner purges tombstones with a grace. Each owner helps with expired keys. */
     uint32_t leads = owned > 0 ? first * KEY_PACE_WHOLE_SHARE / owned : 0;
     uint32_t helps = KEY_PACE_WHOLE_SHARE / ring_identity (ring)->n;
-    self->share = leads > helps ? leads : helps;
+    self->share = MAX_OF (leads, helps);
 }
 
 static bool s_lacks_space (const purge_pace_t *self, const ring_t *ring)
@@ -53,8 +55,8 @@ static void s_note_demand (purge_pace_t *self, uint64_t needed, uint64_t now_us)
 {
     uint64_t passed_ms = now_us / 1000 - self->needed_us / 1000;
     uint64_t keys = needed > self->needed ? needed - self->needed : 0;
-    uint64_t span_ms = passed_ms > DEMAND_MS ? passed_ms : DEMAND_MS;
-    keys = keys < DEMAND_KEYS_MAX ? keys : DEMAND_KEYS_MAX;
+    uint64_t span_ms = MAX_OF (passed_ms, DEMAND_MS);
+    keys = MIN_OF (keys, DEMAND_KEYS_MAX);
     if (self->needed == 0 || passed_ms > DEMAND_GAP_MS)
         self->demand = 0;
     else

@@ -2,6 +2,7 @@
 #include "purge_pass.h"
 
 #include "antientropy_state.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t PASS_US = 15'000'000;
 constexpr uint64_t SEARCH_US = 5'000'000; /* time-out of a reply of the replica here */
@@ -24,7 +25,7 @@ static uint64_t s_left_us (const purge_pass_t *self, uint32_t partitions)
 static uint64_t s_due_us (const purge_pass_t *self, uint32_t partitions)
 {
     uint64_t due_us = self->end_us - (self->running ? s_left_us (self, partitions) : 0);
-    return due_us > self->rest_us ? due_us : self->rest_us;
+    return MAX_OF (due_us, self->rest_us);
 }
 
 bool purge_pass_is_due (purge_pass_t *self, const antientropy_t *actor)
@@ -77,7 +78,7 @@ bool purge_pass_take (purge_pass_t *self, list_tombstones_reply_t *reply, uint64
 
 void purge_pass_rest (purge_pass_t *self, size_t keys, uint64_t now_us)
 {
-    self->rest_us = (self->rest_us > now_us ? self->rest_us : now_us) + keys * REST_KEY_US;
+    self->rest_us = MAX_OF (self->rest_us, now_us) + keys * REST_KEY_US;
 }
 
 uint64_t purge_pass_wake_us (const purge_pass_t *self, uint32_t partitions, uint64_t now_us)

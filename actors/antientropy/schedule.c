@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t TENTH_US = 100'000;
 #define IN_COMPARISON UINT32_MAX /* schedule_pair_t.due of a pair that is being compared */
@@ -467,7 +468,7 @@ void schedule_retry (schedule_t *self, const pair_t *pair, uint64_t now_us)
     if (scheduled == NULL)
         return;
     uint64_t wait_us = (uint64_t) RETRY_US << scheduled->failures;
-    uint64_t max_us = self->interval_us < RETRY_MAX_US ? self->interval_us : RETRY_MAX_US;
+    uint64_t max_us = MIN_OF (self->interval_us, RETRY_MAX_US);
     if (wait_us >= max_us)
         wait_us = max_us;
     else if (scheduled->failures == 0 ||

@@ -8,6 +8,7 @@
 #include "actors/coordinator/load/pings.h"
 #include "rpc.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "warmup.h"
 
 /* After each such time, a ping shows whether a read is lost. */
@@ -27,7 +28,7 @@ typedef enum {
 
 static informant_state_t s_both (informant_state_t one, informant_state_t other)
 {
-    return one > other ? one : other;
+    return MAX_OF (one, other);
 }
 
 static const slot_t *s_row (const coordinator_t *self, const operation_t *operation, unsigned slot)

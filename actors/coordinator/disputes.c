@@ -10,6 +10,7 @@
 #include "core/key/view.h"
 #include "fence.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 /*  So many keys are read at a time. The first ones show how large the states are. */
 #define WINDOW_MIN 4u
@@ -49,16 +50,6 @@ struct disputes {
     uint32_t edition;
     unsigned paged, spares, refused;
 };
-
-static uint64_t s_min (uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
-
-static uint64_t s_max (uint64_t a, uint64_t b)
-{
-    return a > b ? a : b;
-}
 
 static disputes_t *s_new (const coordinator_t *self, const operation_t *operation)
 {
@@ -140,9 +131,9 @@ static void s_read (coordinator_t *self, operation_t *operation, size_t item, si
 static void s_open (coordinator_t *self, operation_t *operation)
 {
     disputes_t *disputes = operation->keys.disputes;
-    size_t window = s_min (WINDOW_MIN + disputes->decided, WINDOW_MAX);
-    window = s_min (window, 1 + WINDOW_BYTES / (disputes->largest_bytes + 1));
-    for (; disputes->asked < s_min (disputes->count, disputes->decided + window);
+    size_t window = MIN_OF (WINDOW_MIN + disputes->decided, WINDOW_MAX);
+    window = MIN_OF (window, 1 + WINDOW_BYTES / (disputes->largest_bytes + 1));
+    for (; disputes->asked < MIN_OF (disputes->count, disputes->decided + window);
          disputes->asked++) {
         unsigned owners = disputes->paged | disputes->spares;
         disputes->hearings[disputes->asked % WINDOW_MAX] =
@@ -194,7 +185,7 @@ bool disputes_take (coordinator_t *self, operation_t *operation, const message_t
         return true;
     hearing->awaited &= ~(1u << place);
     hearing->unreadable |= !answered;
-    disputes->largest_bytes = s_max (disputes->largest_bytes, reply->state.size);
+    disputes->largest_bytes = MAX_OF (disputes->largest_bytes, reply->state.size);
     bytes_t state = bytes_copy (reply->state.data, reply->state.size);
     memory_budget_keep (self, operation, &hearing->states[place], &state);
     return true;
@@ -238,7 +229,7 @@ static bool s_wait_for_spare (const coordinator_t *self, operation_t *operation,
             continue;
         uint64_t timeout_us = peer_health_timeout (
             &self->peer_health, operation->quorum.items[place].node, PEER_HEALTH_QUICK, AGAIN_US);
-        uint64_t due_us = hearing->asked_us + s_min (s_max (timeout_us, AGAIN_US), max_us);
+        uint64_t due_us = hearing->asked_us + MIN_OF (MAX_OF (timeout_us, AGAIN_US), max_us);
         if (self->now_us < due_us)
             operation_wake (operation, due_us);
         else
@@ -285,7 +276,7 @@ bool disputes_advance (coordinator_t *self, operation_t *operation, unsigned *fa
     if (disputes->decided == disputes->count)
         return true;
     uint64_t until_us =
-        s_min (disputes->began_us + PAGE_US, (disputes->began_us + operation->deadline_us) / 2);
+        MIN_OF (disputes->began_us + PAGE_US, (disputes->began_us + operation->deadline_us) / 2);
     bool has_begun = disputes->items[disputes->decided].index > 0;
     if (has_begun && self->now_us >= until_us)
         return true;

@@ -9,6 +9,7 @@
 #include "core/key/key_expiry.h"
 #include "core/key/object_codec.h"
 #include "core/memory_share.h"
+#include "messages/minmax.h"
 #include "handler.h"
 
 #define TRUST_MAX 2u
@@ -157,8 +158,7 @@ kept_state_t *kept_states_use (kept_states_t *self, const operation_t *operation
 /*  Returns the most memory that the index of a state and the facts about it can take. */
 static uint64_t s_index_bytes (const object_t *object, uint64_t state_bytes)
 {
-    uint64_t shares_bytes =
-        state_bytes < LIMIT_READ_SHARES_BYTES ? state_bytes : LIMIT_READ_SHARES_BYTES;
+    uint64_t shares_bytes = MIN_OF (state_bytes, LIMIT_READ_SHARES_BYTES);
     const context_t *context = &object->context;
     uint64_t dots = context->vv.count + context->ex.count;
     for (size_t i = 0; i < context->scopes.count; i++)

@@ -7,6 +7,7 @@
 
 #include "core/machines.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64_t rotation)
 {
@@ -259,7 +260,7 @@ size_t quorum_count_set (const quorum_t *self, uint32_t set)
     size_t sum = 0;
     for (size_t i = 0; i < self->parts_count; i++) {
         size_t count = s_distinct_in (self, set, self->parts[i].slots);
-        sum += count < self->parts[i].need ? count : self->parts[i].need;
+        sum += MIN_OF (count, self->parts[i].need);
     }
     return self->parts_count > 0 ? sum : s_distinct_in (self, set, ~(self->ignored | self->remote));
 }
@@ -326,9 +327,9 @@ size_t quorum_available (const quorum_t *self, const ring_t *ring, bool owners_o
                                 (QUORUM_PENDING | QUORUM_GOOD)) != 0)
                    << i;
         size_t has = s_distinct_in (self, set, self->parts[0].slots), need = self->parts[0].need;
-        lacking = has >= need ? 0 : need - has < lacking ? need - has : lacking;
+        lacking = has >= need ? 0 : MIN_OF (need - has, lacking);
     }
-    return count + (unused < lacking ? unused : lacking);
+    return count + MIN_OF (unused, lacking);
 }
 
 bool quorum_has (const quorum_t *self, uint8_t slot, unsigned results)

@@ -6,6 +6,7 @@
 #include "cross_region.h"
 #include "fence.h"
 #include "actors/coordinator/load/pings.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t FIRST_READ_US = 50'000;   /* the time-out of a peer that has not answered yet */
 constexpr uint64_t FIRST_MINT_US = 100'000;  /* most mints are answered before they are flushed */
@@ -148,7 +149,7 @@ static uint64_t s_edits_us (const operation_t *operation)
 {
     uint64_t steps = operation_writes (operation) ? operation->write.edits / EDITS_A_STEP : 0;
     uint64_t max_us = (operation->deadline_us - operation->began_us) / (TRIES_MAX + 2);
-    return steps * EDITS_STEP_US < max_us ? steps * EDITS_STEP_US : max_us;
+    return MIN_OF (steps * EDITS_STEP_US, max_us);
 }
 
 static void s_begin_try (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
@@ -248,9 +249,9 @@ stamp_t rpc_stamp (const coordinator_t *self, const operation_t *operation, uint
         if (operation->handler->ends_at_until && operation->until_ms > 0 &&
             operation->until_ms < end_us / 1000)
             end_us = operation->until_ms * 1000;
-        end_us = end_us > operation->began_us ? end_us : operation->began_us;
+        end_us = MAX_OF (end_us, operation->began_us);
         uint64_t patience = (end_us - operation->began_us) / 1000 + STAMP_SLACK_MS + age_ms;
-        *patience_ms = patience < UINT32_MAX ? (uint32_t) patience : UINT32_MAX;
+        *patience_ms = (uint32_t) MIN_OF (patience, UINT32_MAX);
     }
     /* The stamp can be later than the start of the operation. Clocks run at the same speed, so the
      * time since the start is subtracted. */
@@ -388,8 +389,8 @@ static uint64_t s_queued_us (coordinator_t *self, const operation_t *operation,
         return 0;
     pings_send (self, attempt->node, PEER_HEALTH_MARGIN_US / 2);
     uint64_t waited_us = self->now_us - attempt->sent_us;
-    until_us = until_us < self->now_us + waited_us / 2 ? until_us : self->now_us + waited_us / 2;
-    return until_us < operation->deadline_us ? until_us : operation->deadline_us;
+    until_us = MIN_OF (until_us, self->now_us + waited_us / 2);
+    return MIN_OF (until_us, operation->deadline_us);
 }
 
 void rpc_suspect (coordinator_t *self, uint64_t node)

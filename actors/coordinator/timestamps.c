@@ -5,6 +5,7 @@
 #include "core/key/backdating.h"
 #include "edits.h"
 #include "actors/coordinator/load/memory_budget.h"
+#include "messages/minmax.h"
 
 static int64_t s_lead_ms (const coordinator_t *self)
 {
@@ -44,7 +45,7 @@ step_t timestamps_apply (coordinator_t *self, operation_t *operation, const requ
                   (operation->op == OP_PUT || operation->op == OP_DELETE);
     /* If `hlc` is 0, the home dates the write by its own clock. */
     uint64_t hlc = operation->write.has_changes || latest ? s_next_hlc (self) : 0;
-    operation->write.hlc = hlc > operation->seen.hlc ? hlc : operation->seen.hlc;
+    operation->write.hlc = MAX_OF (hlc, operation->seen.hlc);
     operation->write.lead_ms = s_lead_ms (self);
     if (HAS (request, request, ttl))
         operation->write.expires_ms = self->time_ms + request->ttl * (uint64_t) 1000;

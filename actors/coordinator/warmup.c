@@ -2,6 +2,7 @@
 #include "warmup.h"
 
 #include "fence.h"
+#include "messages/minmax.h"
 
 /* These three times count from the first ring of this process. */
 /* By then, all running members have connected and answered. */
@@ -28,8 +29,7 @@ bool warmup_is_awaited (const coordinator_t *self, uint64_t node)
 
 bool warmup_awaits_owner (const coordinator_t *self, const operation_t *operation)
 {
-    uint64_t since_us =
-        operation->began_us > self->joined_us ? operation->began_us : self->joined_us;
+    uint64_t since_us = MAX_OF (operation->began_us, self->joined_us);
     if (self->now_us - self->joined_us >= GREETINGS_US ||
         2 * self->now_us >= since_us + operation->deadline_us)
         return false;

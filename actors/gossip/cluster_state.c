@@ -9,6 +9,7 @@
 #include "removal_conflicts.h"
 #include "core/hash.h"
 #include "core/ring.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t SLOT_BYTES = 34; /* size of a row as it is hashed */
 
@@ -162,8 +163,8 @@ uint64_t cluster_state_time (const cluster_state_t *self)
     uint64_t time = 0;
     for (size_t i = 0; i < self->members_count; i++) {
         const member_t *row = &self->members[i].newest;
-        time = row->joined > time ? row->joined : time;
-        time = cluster_state_went (row) > time ? cluster_state_went (row) : time;
+        time = MAX_OF (row->joined, time);
+        time = MAX_OF (cluster_state_went (row), time);
     }
     return time;
 }
@@ -342,7 +343,7 @@ void cluster_state_excluded (const cluster_state_t *self, size_t max, member_lis
             found[count++] = &self->members[i].newest;
     if (count > 1)
         qsort (found, count, sizeof (member_t *), s_latest_first);
-    count = count < max ? count : max;
+    count = MIN_OF (count, max);
     rows->items = memory_new (count, sizeof *rows->items);
     for (; rows->count < count; rows->count++)
         codec_copy (&member_schema, found[rows->count], &rows->items[rows->count]);
@@ -611,8 +612,7 @@ void cluster_state_snapshot (const cluster_state_t *self, snapshot_t *snapshot)
 
 size_t cluster_state_groups (const cluster_state_t *self)
 {
-    return self->identity.partitions < LIMIT_GROUPS_COUNT ? self->identity.partitions
-                                                          : LIMIT_GROUPS_COUNT;
+    return MIN_OF (self->identity.partitions, LIMIT_GROUPS_COUNT);
 }
 
 size_t cluster_state_group (const cluster_state_t *self, uint32_t partition)

@@ -5,6 +5,7 @@
 
 #include "messages/memory.h"
 #include "core/ring.h"
+#include "messages/minmax.h"
 
 #define CROWDED (LIMIT_MEMBERS_COUNT / 16 * 15) /* rows from which on some are forgotten */
 
@@ -16,7 +17,7 @@ static uint64_t s_highest (const cluster_state_t *table)
         const member_t *row = &table->members[i].newest;
         if (row->state <= MEMBER_LEAVING && row->forgets == 0)
             return 0;
-        highest = row->forgets > highest ? row->forgets : highest;
+        highest = MAX_OF (row->forgets, highest);
     }
     return highest;
 }
@@ -27,7 +28,7 @@ static void s_spare (const member_t *row, bool needed, uint64_t *horizon)
     uint64_t first = cluster_state_went (row), last = first;
     for (size_t i = 0; i < row->exclusions.count; i++) {
         uint64_t time = row->exclusions.items[i].time;
-        first = time < first ? time : first;
+        first = MIN_OF (time, first);
     }
     if (row->state >= MEMBER_LEFT && *horizon >= first && (needed || *horizon < last))
         *horizon = first - 1;
@@ -86,7 +87,7 @@ void horizon_tick (gossip_t *self)
                   failure_detector_heard (&self->detector);
     if (agreed && table->members_count >= CROWDED) {
         uint64_t raised = s_raise (table);
-        horizon = raised > horizon ? raised : horizon;
+        horizon = MAX_OF (raised, horizon);
     }
     if (horizon <= HORIZON_NONE || horizon <= table->horizon || own->newest.state >= MEMBER_LEFT)
         return;

@@ -9,6 +9,7 @@
 #include "actors/gossip/detector/neighbours.h"
 #include "actors/gossip/detector/probe_budget.h"
 #include "core/ring.h"
+#include "messages/minmax.h"
 
 #define PUSHES 3
 #define ODDS 10                     /* one second in so many has these extra greetings */
@@ -42,16 +43,11 @@ static rows_t *s_open (row_batch_t *self)
     return &self->message->rows;
 }
 
-static size_t s_min (size_t one, size_t other)
-{
-    return one < other ? one : other;
-}
-
 static void s_put_member (row_batch_t *self, const member_t *row)
 {
     member_list_t *list = &s_open (self)->members;
     if (list->items == NULL)
-        list->items = memory_new (s_min (self->gossip->table.members_count, MEMBERS_MAX),
+        list->items = memory_new (MIN_OF (self->gossip->table.members_count, MEMBERS_MAX),
                                   sizeof *list->items);
     codec_copy (&member_schema, row, &list->items[list->count++]);
     if (list->count == MEMBERS_MAX)
@@ -146,7 +142,7 @@ void push_ask_table (gossip_t *self, uint64_t node)
  *  because one node has to answer them all. */
 static bool s_greets (gossip_t *self)
 {
-    return rng_below (&self->rng, self->detector.count > ODDS ? self->detector.count : ODDS) == 0;
+    return rng_below (&self->rng, MAX_OF (self->detector.count, ODDS)) == 0;
 }
 
 /*  Greets one of the seeds, other than this node. */
@@ -293,7 +289,7 @@ static void s_pause_digests (gossip_t *self, uint64_t rows)
         return;
     uint64_t pause_us = self->digest_us > self->now_us ? self->digest_us - self->now_us : 0;
     pause_us += rows * ROW_PAUSE_US;
-    self->digest_us = self->now_us + (pause_us < PAUSE_MAX_US ? pause_us : PAUSE_MAX_US);
+    self->digest_us = self->now_us + MIN_OF (pause_us, PAUSE_MAX_US);
 }
 
 /*  Whether this node has sent so many rows that it passes over digests which call for more. */

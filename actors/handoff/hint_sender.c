@@ -7,6 +7,7 @@
 #include "messages/memory.h"
 #include "core/in_flight.h"
 #include "core/key_pace.h"
+#include "messages/minmax.h"
 #include "handoff_state.h"
 
 #define OUTSTANDING_COUNT 64u /* states in flight to this region; see also rate_limit.h */
@@ -293,7 +294,7 @@ static uint64_t s_patience_us (hint_sender_t *self, const sent_hint_t *sent, siz
         lost_us = LOST_US + bytes / 1024 * LOST_KIB_US;
     else if (routes_receiver (&self->receivers, sent->route.stops[0].node)->failed)
         lost_us = bytes / 1024 * RETRY_KIB_US;
-    return lost_us < LOST_MAX_US ? lost_us : LOST_MAX_US;
+    return MIN_OF (lost_us, LOST_MAX_US);
 }
 
 static void s_send (hint_sender_t *self, hint_t *hint)
@@ -388,7 +389,7 @@ static uint64_t s_prompt_us (hint_sender_t *self, const sent_hint_t *sent)
     if (!sent->distant)
         return NEAR_QUEUED_US + 2 * routes_receiver (&self->receivers, node)->quickest_us;
     uint64_t distance_us = ring_distance_us (self->actor->ring, node);
-    return QUEUED_US + (distance_us < DISTANCE_MAX_US ? distance_us : DISTANCE_MAX_US);
+    return QUEUED_US + MIN_OF (distance_us, DISTANCE_MAX_US);
 }
 
 /*  In one round trip, the window grows or shrinks by up to a half. */
@@ -413,7 +414,7 @@ static unsigned s_count_failures (const hint_sender_t *self, const sent_hint_t *
     size_t fit = self->window / bytes;
     if (sent->distant || sent->awaited == 0 || fit >= OUTSTANDING_COUNT)
         return 1;
-    return OUTSTANDING_COUNT / (unsigned) (fit > 2 ? fit : 2);
+    return OUTSTANDING_COUNT / (unsigned) MAX_OF (fit, 2);
 }
 
 /*  Records the outcome of a sent hint, once all stops have answered or its time-out has passed. */

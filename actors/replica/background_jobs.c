@@ -7,6 +7,7 @@
 #include "compaction.h"
 #include "actors/replica/purge/overdue.h"
 #include "actors/replica/purge/tombstones.h"
+#include "messages/minmax.h"
 
 static uint64_t s_summary_due_us (const replica_t *self)
 {
@@ -51,7 +52,7 @@ static uint64_t s_next_us (const replica_t *self, size_t job)
 {
     uint64_t due_us = s_jobs[job].due_us (self);
     uint64_t ready_us = self->budget.ready_us[s_jobs[job].account];
-    return due_us > ready_us ? due_us : ready_us;
+    return MAX_OF (due_us, ready_us);
 }
 
 static uint64_t s_first_us (const replica_t *self)
@@ -59,9 +60,9 @@ static uint64_t s_first_us (const replica_t *self)
     uint64_t first_us = UINT64_MAX;
     for (size_t job = 0; job < JOBS_COUNT; job++) {
         uint64_t next_us = s_next_us (self, job);
-        first_us = next_us < first_us ? next_us : first_us;
+        first_us = MIN_OF (next_us, first_us);
     }
-    return first_us > self->now_us ? first_us : self->now_us;
+    return MAX_OF (first_us, self->now_us);
 }
 
 /*  Runs a slice of each job that is due. Returns false if the store has failed. */

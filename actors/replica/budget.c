@@ -1,6 +1,8 @@
 /*  budget.c - see budget.h. */
 #include "budget.h"
 
+#include "messages/minmax.h"
+
 /* Clients count as present for this long after a request. */
 constexpr uint64_t CLIENTS_US = 100'000;
 constexpr uint64_t REST_MAX_US = 5'000'000;
@@ -46,7 +48,7 @@ void budget_spend (budget_t *self, account_t account, uint64_t cost_us, uint64_t
         *ready_us = now_us - s_rules[account].credit_us;
     if (rest_us < s_rules[account].min_us)
         rest_us = s_rules[account].min_us;
-    *ready_us += rest_us < s_rules[account].max_us ? rest_us : s_rules[account].max_us;
+    *ready_us += MIN_OF (rest_us, s_rules[account].max_us);
 }
 
 uint64_t budget_purge_slices (const budget_t *self)

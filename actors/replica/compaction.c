@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "disk_space.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t LOOK_US = 2'000'000; /* between two looks at the size of the records */
 #define SLOW_SHARE 16u /* deletes have slowed down if a look finds less than this gone */
@@ -103,7 +104,7 @@ static uint8_t s_percent (const compaction_t *compaction)
     if (compaction->wanted[STORE_DATA] || job->database != STORE_DATA)
         return 0;
     uint64_t percent = job->done_bytes * 100 / (job->live_bytes + 1);
-    return percent < 99 ? (uint8_t) percent : 99;
+    return (uint8_t) MIN_OF (percent, 99);
 }
 
 /*  Returns the result of the last compaction, and what it means for compressed records. */

@@ -1,13 +1,15 @@
 /*  flush_queue.c - see flush_queue.h. */
 #include "flush_queue.h"
 
+#include "messages/minmax.h"
+
 constexpr uint64_t SLOW_US = 20'000; /* The time of a shorter flush is mostly chance. */
 #define SMALL_BITS 3u                /* A small flush has under a fourth of the bytes, ... */
 #define SLOWER 3u                    /* ... and a slow one must take so many times as long. */
 
 static double s_byte_us (const flush_queue_t *self)
 {
-    return self->byte_us[0] < self->byte_us[1] ? self->byte_us[0] : self->byte_us[1];
+    return MIN_OF (self->byte_us[0], self->byte_us[1]);
 }
 
 static void s_learn (flush_queue_t *self, uint64_t bytes, uint64_t took_us)

@@ -7,6 +7,7 @@
 #include "messages/memory.h"
 #include "actors/replica/write/minter.h"
 #include "core/hash.h"
+#include "messages/minmax.h"
 #include "store/walk.h"
 
 #define WALK_RECORDS 64u /* a slice: about a millisecond where they are not in the cache */
@@ -129,8 +130,7 @@ uint64_t hints_oldest_s (const hints_t *self, uint64_t wall_ms)
 
 uint64_t hints_block_ms (const hints_t *self, unsigned block, uint64_t wall_ms)
 {
-    uint64_t since_ms =
-        self->block_ms[block] > self->oldest_ms ? self->block_ms[block] : self->oldest_ms;
+    uint64_t since_ms = MAX_OF (self->block_ms[block], self->oldest_ms);
     if (self->counted && (self->blocks[block] == 0 || self->count == 0))
         return 0;
     return since_ms < wall_ms ? wall_ms - since_ms : 1;
@@ -371,7 +371,7 @@ static int s_delete (hints_t *self, bytes_t key, const stored_t *record)
         uint64_t bytes = s_bytes (key, record);
         self->count -= self->count > 0;
         self->blocks[s_block (key)] -= self->blocks[s_block (key)] > 0;
-        self->bytes -= bytes < self->bytes ? bytes : self->bytes;
+        self->bytes -= MIN_OF (bytes, self->bytes);
         self->refused = self->refused && !s_has_room (self);
         hint_tally_remove (&self->tally, s_slot (key), record->seen_ms);
     }

@@ -1,6 +1,8 @@
 /*  listing.c - see listing.h. */
 #include "listing.h"
 
+#include "messages/minmax.h"
+
 #define SLICE_RECORDS 128u /* take about as long as a get's round trip */
 constexpr uint64_t PAGE_US = 100'000;
 
@@ -27,7 +29,7 @@ static int s_list (replica_t *self, task_t *task, scan_reply_t *reply)
                          .start = scan->start,
                          .wall_ms = scan->wall_ms,
                          .limit = scan->limit,
-                         .max = left < SLICE_RECORDS ? left : SLICE_RECORDS,
+                         .max = MIN_OF (left, SLICE_RECORDS),
                          .keys = &reply->keys,
                          .digests = scan->digests ? &reply->digests : NULL};
     int rc = records_list (&self->records, scan->partition, &listing);

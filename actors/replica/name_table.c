@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t FILL_S = NAME_TABLE_KEEP_S / 4; /* A table takes digests for so long. */
 #define SIZE_MIN_COUNT 256u
@@ -43,8 +44,8 @@ static name_part_t *s_open (name_table_t *self, const name_part_t *last, uint64_
 {
     uint64_t size = last == NULL ? 0 : s_is_full (last) ? last->size * 2u : last->count / 2 * 3;
     uint64_t max = self->max_bytes / LARGEST_PARTS_COUNT / sizeof (name_entry_t);
-    size = size < max ? size : max;
-    size = size > SIZE_MIN_COUNT ? size : SIZE_MIN_COUNT;
+    size = MIN_OF (size, max);
+    size = MAX_OF (size, SIZE_MIN_COUNT);
     name_table_expire (self, now_us);
     self->bytes += size * sizeof (name_entry_t);
     while (self->count == NAME_TABLE_PARTS_COUNT ||
@@ -84,7 +85,7 @@ uint32_t name_table_expire (name_table_t *self, uint64_t now_us)
     while (self->count > 0 && now_s > self->parts[0].last_s + NAME_TABLE_KEEP_S)
         s_drop_oldest (self);
     uint32_t age_s = self->count > 0 ? now_s - self->parts[0].first_s : 0;
-    return age_s < NAME_TABLE_KEEP_S ? age_s : NAME_TABLE_KEEP_S;
+    return (uint32_t) MIN_OF (age_s, NAME_TABLE_KEEP_S);
 }
 
 void name_table_clear (name_table_t *self)

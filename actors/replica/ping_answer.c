@@ -2,6 +2,7 @@
 #include "ping_answer.h"
 
 #include "replica_state.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t FREQUENT_US = 1'000'000; /* between two pings */
 constexpr uint64_t WINDOW_US = 2'000'000;   /* Older batches count half. */
@@ -83,7 +84,7 @@ static void s_describe_work (work_times_t *self, uint64_t now_us, roots_reply_t 
 
 static uint32_t s_clamp (uint64_t time_us)
 {
-    return time_us < UINT32_MAX ? (uint32_t) time_us : UINT32_MAX;
+    return (uint32_t) MIN_OF (time_us, UINT32_MAX);
 }
 
 void ping_answer_send (replica_t *self, const message_t *ping)

@@ -13,6 +13,7 @@
 #include "core/ring.h"
 #include "store/walk.h"
 #include "actors/replica/merkle/census.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t LISTED_BYTES = 1 << 18; /* of the states that a slice of a listing reads */
 /*  These bits are set in the date of a postponed key, and in few expiry times. If the clocks were
@@ -186,7 +187,7 @@ static void s_date_death (records_t *self, place_t place, const stored_t *before
                             : UINT64_MAX;
     uint64_t owed_ms =
         until_ms < UINT64_MAX ? delete_grace_until_ms (object, wall_ms + self->brief_ms) : 0;
-    until_ms = owed_ms > until_ms ? owed_ms : until_ms;
+    until_ms = MAX_OF (owed_ms, until_ms);
     if (until_ms <= wall_ms + self->brief_ms) {
         record->flags |= RECORD_KEY_ENDS;
         record->seen_ms = until_ms;

@@ -4,12 +4,13 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t WEIGHT_MIN_BYTES = LIMIT_SCRIPTS_BYTES / LIMIT_SCRIPTS_COUNT;
 
 static size_t s_weight (bytes_t source)
 {
-    return source.size > WEIGHT_MIN_BYTES ? source.size : WEIGHT_MIN_BYTES;
+    return MAX_OF (source.size, WEIGHT_MIN_BYTES);
 }
 
 /*  Takes a script out of the store. The caller owns its source. */

@@ -2,6 +2,7 @@
 #include "shard_advice.h"
 
 #include "actors/runtime/system/host.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t SAMPLE_US = 5'000'000;
 #define BUSY_PERCENT 75u   /* A saturated thread still waits for locks and wake-ups. */
@@ -22,8 +23,8 @@ uint8_t shard_advice_between (const shard_sample_t *before, const shard_sample_t
     uint64_t used = running * s_percent (before->process_us, after->process_us, over_us);
     uint64_t allowed = after->cores.limit_percent > used ? after->cores.limit_percent - used : 0;
     uint64_t idle = s_percent (before->cores.idle_us, after->cores.idle_us, over_us);
-    uint64_t shards = running + (idle < allowed ? idle : allowed) / SHARD_PERCENT;
-    shards = shards < LIMIT_SHARDS_COUNT ? shards : LIMIT_SHARDS_COUNT;
+    uint64_t shards = running + MIN_OF (idle, allowed) / SHARD_PERCENT;
+    shards = MIN_OF (shards, LIMIT_SHARDS_COUNT);
     return shards > running ? (uint8_t) shards : 0;
 }
 

@@ -1,8 +1,9 @@
 /*  hot_key.c - see hot_key.h. */
 #include "hot_key.h"
 
-#include <sys/param.h>
 #include <xxhash.h>
+
+#include "messages/minmax.h"
 
 #define UNCHANGED_COUNT 3u       /* a read may miss the newest siblings, which are on their way */
 constexpr uint64_t PAUSE_MS = 8; /* the bound of the first pause, which is random */
@@ -26,7 +27,8 @@ int hot_key_back_off_ms (hot_key_t *self)
 {
     uint8_t drawn[CW_PUT_ID_BYTES];
     cw_put_id (drawn);
-    unsigned pause_ms = drawn[0] % ((unsigned) PAUSE_MS << MIN (self->refusals, DOUBLINGS_COUNT));
+    unsigned pause_ms =
+        drawn[0] % ((unsigned) PAUSE_MS << MIN_OF (self->refusals, DOUBLINGS_COUNT));
     self->refusals++;
     if (clock_now_ms () + pause_ms + LEFT_MS >= self->deadline_ms)
         return -1;

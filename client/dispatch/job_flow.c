@@ -1,9 +1,9 @@
 /*  job_flow.c - moves a dispatcher's jobs between its queues, and keeps the window and the hedges
  *  in step with that. */
 #include <assert.h>
-#include <sys/param.h>
 
 #include "dispatcher_state.h"
+#include "messages/minmax.h"
 
 try_queue_t *job_flow_tries (const dispatcher_t *self, const dispatch_t *job)
 {
@@ -33,12 +33,12 @@ void job_flow_move (dispatcher_t *self, dispatch_t *job, dispatch_state_t state)
     queue_t *to = job_flow_queue (self, job);
     TAILQ_INSERT_TAIL (to, job, queue);
     if (state == DISPATCH_READY && job->single) /* It may wait for room behind more patient jobs. */
-        self->expiry_ms = MIN (self->expiry_ms, job->deadline_ms);
+        self->expiry_ms = MIN_OF (self->expiry_ms, job->deadline_ms);
 }
 
 uint64_t job_flow_deadline_ms (const dispatcher_t *self, const dispatch_t *job)
 {
-    return self->stopped ? 0 : MAX (job->deadline_ms, job->group->batch_ms);
+    return self->stopped ? 0 : MAX_OF (job->deadline_ms, job->group->batch_ms);
 }
 
 uint64_t job_flow_flying_expiry_ms (const dispatcher_t *self, const dispatch_t *job)
@@ -47,7 +47,7 @@ uint64_t job_flow_flying_expiry_ms (const dispatcher_t *self, const dispatch_t *
         return job->request.write && !self->aborted ? job->try.until_ms : 0;
     uint64_t expiry_ms =
         try_queue_flying_expiry_ms (job_flow_tries (self, job), job, self->client, self->woke_ms);
-    return MIN (expiry_ms, job_flow_deadline_ms (self, job));
+    return MIN_OF (expiry_ms, job_flow_deadline_ms (self, job));
 }
 
 void job_flow_note_progress (dispatcher_t *self, const dispatch_t *job, uint64_t now_ms)
@@ -74,9 +74,9 @@ void job_flow_end_try (dispatcher_t *self, dispatch_t *job, dispatch_state_t nex
 
 void job_flow_plan_pause (dispatcher_t *self, dispatch_t *job, uint64_t now_ms)
 {
-    uint64_t pause_ms = MAX (self->pause_ms, retry_rest_ms (job, self->client, now_ms));
+    uint64_t pause_ms = MAX_OF (self->pause_ms, retry_rest_ms (job, self->client, now_ms));
     self->resume_ms =
-        MIN (self->resume_ms, MIN (now_ms + pause_ms, job_flow_deadline_ms (self, job)));
+        MIN_OF (self->resume_ms, MIN_OF (now_ms + pause_ms, job_flow_deadline_ms (self, job)));
     job->resume_ms = 0;
 }
 
@@ -106,10 +106,10 @@ void job_flow_adapt_window (const dispatch_t *job, cw_status_t status, uint64_t 
         return;
     uint32_t usual_ms = job->try.limits.silent_ms + job->try.limits.upload_ms;
     const window_sample_t sample = {.began_ms = job->try.began_ms,
-                                    .ended_ms = MAX (now_ms, job->try.began_ms),
+                                    .ended_ms = MAX_OF (now_ms, job->try.began_ms),
                                     .limit_ms = job->request.prefers_first_owner
                                                     ? job->try_timeout_ms
-                                                    : MIN (usual_ms, job->try_timeout_ms / 2),
+                                                    : MIN_OF (usual_ms, job->try_timeout_ms / 2),
                                     .flying = window_places (group->tries, group->bytes),
                                     .bytes = job->try.bytes,
                                     .write = job->request.write};

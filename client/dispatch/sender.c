@@ -1,11 +1,11 @@
 /*  sender.c - begins a try of each ready job of a dispatcher, and sends it once its link allows. */
-#include <sys/param.h>
 
 #include "client/mode.h"
 #include "client/routing/cluster_check.h"
 #include "client/routing/direct_routing.h"
 #include "client/routing/failover.h"
 #include "client/routing/health_check.h"
+#include "messages/minmax.h"
 #include "dispatcher_state.h"
 
 /* No new connection cuts off an upload that is this quick. */
@@ -46,7 +46,7 @@ static uint64_t s_pin_ms (const dispatcher_t *self, const dispatch_t *job, const
     bool is_for_node = !client_is_service (self->client) && !failover_is_for_any_member (request);
     if ((is_for_node && !only_asks) || (job->request.plain && !HAS (request, request, until)))
         return job_flow_deadline_ms (self, job);
-    return MAX (job->try.kept_until_ms, now_ms + job->try.queued_bytes / SLOW_BYTES_A_MS);
+    return MAX_OF (job->try.kept_until_ms, now_ms + job->try.queued_bytes / SLOW_BYTES_A_MS);
 }
 
 bool sender_send (dispatcher_t *self, dispatch_t *job, request_t *request, uint64_t now_us)
@@ -69,17 +69,17 @@ bool sender_send (dispatcher_t *self, dispatch_t *job, request_t *request, uint6
         return false;
     health_check_take_handshake (self->client, link, now_ms);
     link->watch.pinned_until_ms =
-        MAX (link->watch.pinned_until_ms, s_pin_ms (self, job, request, now_ms));
+        MAX_OF (link->watch.pinned_until_ms, s_pin_ms (self, job, request, now_ms));
     self->client->traffic.resends += job->sent;
     job->sent = true;
     job->sent_count++;
     job->try.sent_us = now_us;
     job->try.id = self->client->id;
     job->try.began_ms = now_ms;
-    self->expiry_ms = MIN (self->expiry_ms, job_flow_flying_expiry_ms (self, job));
+    self->expiry_ms = MIN_OF (self->expiry_ms, job_flow_flying_expiry_ms (self, job));
     uint64_t ping_ms =
-        now_ms + MIN (job->try.limits.silent_ms, TRY_SILENT_MS) / HEALTH_CHECK_PING_SHARE;
-    self->expiry_ms = MIN (self->expiry_ms, ping_ms); /* No ping or probe is due earlier. */
+        now_ms + MIN_OF (job->try.limits.silent_ms, TRY_SILENT_MS) / HEALTH_CHECK_PING_SHARE;
+    self->expiry_ms = MIN_OF (self->expiry_ms, ping_ms); /* No ping or probe is due earlier. */
     tries->flying_count++;
     job_flow_move (self, job, DISPATCH_FLYING);
     return true;
@@ -92,7 +92,8 @@ static bool s_refuses_late_increment (const dispatcher_t *self, dispatch_t *job,
     if (job->counter.ticket.size == 0 || job->in_doubt)
         return false;
     uint64_t silent_ms = try_limits_of (job->try_timeout_ms, TRY_ONCE, 0, 0).silent_ms;
-    bool late = now_ms + MIN (DISPATCH_LEFT_MS, silent_ms / 2) >= job_flow_deadline_ms (self, job);
+    bool late =
+        now_ms + MIN_OF (DISPATCH_LEFT_MS, silent_ms / 2) >= job_flow_deadline_ms (self, job);
     if (late && !job->message)
         dispatch_refuse (job, CW_TIMEOUT, REASON_NONE, COUNTER_LATE);
     return late;
@@ -104,7 +105,7 @@ static void s_begin_tries (dispatcher_t *self, dispatch_group_t *group)
     while ((job = job_flow_first_ready (self, group))) {
         uint64_t now_us = clock_now_us (), now_ms = now_us / 1000;
         uint64_t left_ms = job->status != CW_NO_NODE && job->hedged.id == 0
-                               ? MIN (DISPATCH_LEFT_MS, job->try.limits.silent_ms / 2)
+                               ? MIN_OF (DISPATCH_LEFT_MS, job->try.limits.silent_ms / 2)
                                : 0;
         if (dispatch_withdraws (job) || s_refuses_late_increment (self, job, now_ms) ||
             now_ms + left_ms >= job_flow_deadline_ms (self, job)) {
@@ -119,7 +120,7 @@ static void s_begin_tries (dispatcher_t *self, dispatch_group_t *group)
             continue;
         }
         dispatch_choose (job, self->client, request, self->options.connections > 0, self->count,
-                         MIN (self->count, self->owners_end), now_ms);
+                         MIN_OF (self->count, self->owners_end), now_ms);
         link_t *link = &self->client->links[job->link];
         try_queue_t *tries = job_flow_tries (self, job);
         if (self->options.on_demand && tries->flying_count == 0 && TAILQ_EMPTY (&tries->held))

@@ -1,6 +1,5 @@
 /*  upkeep.c - the end of a dispatcher's iteration: connections, time-outs and pauses. */
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "client/mode.h"
 #include "client/routing/cluster_check.h"
@@ -10,6 +9,7 @@
 #include "client/routing/owners.h"
 #include "dispatcher_state.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t PAUSE_MS_MAX = 320;
 constexpr uint64_t SWEEP_MS = 10; /* between two walks through the jobs that wait for room */
@@ -27,7 +27,7 @@ static uint64_t s_held_expiry_ms (const dispatcher_t *self, const dispatch_t *jo
         return 0;
     uint64_t expiry_ms =
         try_queue_held_expiry_ms (job_flow_tries (self, job), job, self->client, self->woke_ms);
-    return MIN (expiry_ms, job_flow_deadline_ms (self, job));
+    return MIN_OF (expiry_ms, job_flow_deadline_ms (self, job));
 }
 
 /*  Gives up all held tries of a link that may not carry them. */
@@ -49,7 +49,7 @@ static void s_expire_held (dispatcher_t *self, try_queue_t *tries)
         after = TAILQ_NEXT (job, queue);
         uint64_t expiry_ms = s_held_expiry_ms (self, job);
         if (expiry_ms > now_ms)
-            self->expiry_ms = MIN (self->expiry_ms, expiry_ms);
+            self->expiry_ms = MIN_OF (self->expiry_ms, expiry_ms);
         else if (tries->connection_id == 0)
             job_flow_fail_try (self, job, retry_after_no_connection (job, self->client, now_ms),
                                now_ms);
@@ -78,9 +78,9 @@ static void s_expire_flying (dispatcher_t *self, try_queue_t *tries)
     for (dispatch_t *job = TAILQ_FIRST (&tries->flying), *after; job; job = after) {
         after = TAILQ_NEXT (job, queue);
         uint64_t expiry_ms = job_flow_flying_expiry_ms (self, job);
-        uint64_t due_ms = MIN (expiry_ms, try_queue_hedge_ms (job, self->client));
+        uint64_t due_ms = MIN_OF (expiry_ms, try_queue_hedge_ms (job, self->client));
         if (due_ms > now_ms) {
-            self->expiry_ms = MIN (self->expiry_ms, due_ms);
+            self->expiry_ms = MIN_OF (self->expiry_ms, due_ms);
             continue;
         }
         if (!dispatch_leaves_ready_link (job, self->client, now_ms))
@@ -104,7 +104,7 @@ static void s_expire_ready (dispatcher_t *self, dispatch_group_t *group)
             job_flow_move (self, job, DISPATCH_ENDED);
         else
             self->expiry_ms =
-                MIN (self->expiry_ms, MAX (job->deadline_ms, self->woke_ms + SWEEP_MS));
+                MIN_OF (self->expiry_ms, MAX_OF (job->deadline_ms, self->woke_ms + SWEEP_MS));
     }
 }
 
@@ -127,7 +127,7 @@ static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link, bool s
                  !sender_may_carry (self, link, first, self->woke_ms);
     tries->unverified = waits && (!given || cluster_check_rejects (self->client, link));
     if (waits && self->pending > 0)
-        self->look_ms = MIN (self->look_ms, self->woke_ms + CONNECT_LOOK_MS);
+        self->look_ms = MIN_OF (self->look_ms, self->woke_ms + CONNECT_LOOK_MS);
     for (dispatch_t *job; (job = TAILQ_FIRST (&tries->held));) {
         uint64_t now_us = clock_now_us ();
         if (dispatch_withdraws (job) || now_us / 1000 >= job_flow_deadline_ms (self, job) ||
@@ -141,7 +141,7 @@ static void s_tend (dispatcher_t *self, try_queue_t *tries, link_t *link, bool s
 void upkeep_follow_ring (dispatcher_t *self)
 {
     direct_routing_take (self->client);
-    size_t count = MIN (self->client->count, self->max_count);
+    size_t count = MIN_OF (self->client->count, self->max_count);
     if (count <= self->count)
         return;
     try_queue_t *queues = memory_new (count, sizeof *queues);
@@ -188,8 +188,8 @@ void upkeep_end_iteration (dispatcher_t *self)
             if (job->resume_ms <= self->woke_ms || self->aborted)
                 job_flow_move (self, job, DISPATCH_READY);
             else
-                self->resume_ms = MIN (self->resume_ms, job->resume_ms);
+                self->resume_ms = MIN_OF (self->resume_ms, job->resume_ms);
         }
-        self->pause_ms = MIN (2 * self->pause_ms, PAUSE_MS_MAX);
+        self->pause_ms = MIN_OF (2 * self->pause_ms, PAUSE_MS_MAX);
     }
 }

@@ -1,7 +1,7 @@
 /*  window.c - see window.h. */
 #include "window.h"
 
-#include <sys/param.h>
+#include "messages/minmax.h"
 
 #define MIN_COUNT 2.0   /* after refusals */
 #define SLOW_COUNT 16.0 /* after time-outs */
@@ -16,7 +16,7 @@ void window_init (window_t *self, size_t max)
 
 size_t window_places (size_t count, uint64_t bytes)
 {
-    return MAX (count, (size_t) (bytes / WINDOW_PLACE_BYTES));
+    return MAX_OF (count, (size_t) (bytes / WINDOW_PLACE_BYTES));
 }
 
 bool window_has_room (const window_t *self, size_t flying)
@@ -28,14 +28,16 @@ static void s_grow (window_t *self, uint64_t bytes, uint64_t took_ms, uint64_t l
 {
     double step = 4 * took_ms <= limit_ms ? 1 : 2 * took_ms <= limit_ms ? 0.125 : 0;
     double places = (double) window_places (1, bytes);
-    self->size = MIN (self->size + places * MAX (step, MIN (places / self->size, 1)), self->max);
+    self->size =
+        MIN_OF (self->size + places * MAX_OF (step, MIN_OF (places / self->size, 1)), self->max);
 }
 
 static void s_shrink (window_t *self, const window_sample_t *sample, double min)
 {
     if (sample->began_ms < self->shrunk_ms)
         return;
-    self->size = MIN (self->size, MAX (MIN (self->size, (double) sample->flying) / 2, min));
+    self->size =
+        MIN_OF (self->size, MAX_OF (MIN_OF (self->size, (double) sample->flying) / 2, min));
     self->shrunk_ms = sample->ended_ms + 1;
 }
 
@@ -44,7 +46,7 @@ static void s_take_wait (window_t *self, const window_sample_t *sample, uint64_t
 {
     uint64_t took_ms = 1 + sample->ended_ms - sample->began_ms;
     uint64_t *quick_ms = &self->quick_ms[sample->write];
-    *quick_ms = *quick_ms > 0 ? MIN (*quick_ms, took_ms) : took_ms;
+    *quick_ms = *quick_ms > 0 ? MIN_OF (*quick_ms, took_ms) : took_ms;
     uint64_t bound_ms = 2 * *quick_ms + queue_ms;
     size_t own = window_places (1, sample->bytes);
     if (took_ms <= bound_ms)

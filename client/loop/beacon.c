@@ -6,12 +6,12 @@
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
-#include <sys/param.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
 
 #include "client/clock.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 /* The timer stands in for sockets that the kernel has refused to watch. */
 constexpr uint64_t LOOK_MS = 10;
@@ -128,7 +128,8 @@ static int s_follow (beacon_t *self, const beacon_socket_t *sockets, size_t coun
 void beacon_watch (beacon_t *self, const beacon_socket_t *sockets, size_t count, uint64_t due_ms)
 {
     uint64_t now_ms = clock_now_ms ();
-    self->due_ms = s_follow (self, sockets, count) == 0 ? due_ms : MIN (due_ms, now_ms + LOOK_MS);
+    self->due_ms =
+        s_follow (self, sockets, count) == 0 ? due_ms : MIN_OF (due_ms, now_ms + LOOK_MS);
     if (self->armed_ms <= now_ms) /* It has fired, and is set anew even for the same time. */
         self->armed_ms = self->due_ms == 0;
 }
@@ -137,7 +138,7 @@ static void s_arm (beacon_t *self, uint64_t due_ms)
 {
     struct itimerspec time = {0};
     if (due_ms != UINT64_MAX) {
-        uint64_t now_us = clock_now_us (), wait_us = MAX (1000 * due_ms, now_us + 1) - now_us;
+        uint64_t now_us = clock_now_us (), wait_us = MAX_OF (1000 * due_ms, now_us + 1) - now_us;
         time.it_value = (struct timespec){.tv_sec = (time_t) (wait_us / 1000000),
                                           .tv_nsec = (long) (wait_us % 1000000) * 1000};
     }

@@ -1,10 +1,9 @@
 /*  connection_sets.c - see connection_sets.h. */
 #include "connection_sets.h"
 
-#include <sys/param.h>
-
 #include "client/client.h"
 #include "client/dispatch/window.h"
+#include "messages/minmax.h"
 #include "reply_sizes.h"
 
 set_size_t connection_sets_size (uint64_t sent_bytes, uint64_t read_bytes, uint64_t bytes)
@@ -97,7 +96,7 @@ uint64_t connection_sets_due_ms (const connection_sets_t *self)
     for (const connection_set_t *set = self->sets; set < self->sets + SETS_COUNT; set++) {
         uint64_t its_ms =
             s_needs_poll (self, set) ? dispatcher_due_ms (set->dispatcher) : UINT64_MAX;
-        due_ms = MIN (due_ms, its_ms);
+        due_ms = MIN_OF (due_ms, its_ms);
     }
     return due_ms;
 }

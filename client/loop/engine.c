@@ -4,11 +4,11 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <sys/eventfd.h>
-#include <sys/param.h>
 #include <xxhash.h>
 
 #include "client/client.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 /* A reply of which so much is missing holds up its connection. */
 constexpr uint64_t DOWNLOAD_BYTES = 65'536;
@@ -58,7 +58,7 @@ void loop_add (loop_task_t *task, loop_job_t *job)
     job->put_bytes = HAS (request, request, value) ? request->value.size + 1 : 0;
     if (job->reads || job->put_bytes > 0)
         job->read = s_read_id (request, prepared.call.write);
-    task->sent_bytes = MAX (task->sent_bytes, data_value_bytes (request));
+    task->sent_bytes = MAX_OF (task->sent_bytes, data_value_bytes (request));
     if (task->open++ == 0)
         TAILQ_INIT (&task->jobs);
     TAILQ_INSERT_TAIL (&task->jobs, &job->job, queue);
@@ -72,9 +72,10 @@ static set_size_t s_size (const engine_t *self, const loop_task_t *task)
          job = TAILQ_NEXT (job, queue)) {
         const loop_job_t *own = (loop_job_t *) job;
         uint64_t guess = own->reads ? reply_sizes_guess (self->sizes, own->read) : 0;
-        read_bytes = MAX (read_bytes, guess);
+        read_bytes = MAX_OF (read_bytes, guess);
     }
-    return connection_sets_size (task->sent_bytes, read_bytes, MAX (task->sent_bytes, read_bytes));
+    return connection_sets_size (task->sent_bytes, read_bytes,
+                                 MAX_OF (task->sent_bytes, read_bytes));
 }
 
 /*  A put tells the size of its own key's next read, and nothing of the key's family. */
@@ -211,7 +212,7 @@ static void s_start (engine_t *self, loop_task_t *task, bool corks)
         job->group = group;
         job->pace = task->finish ? PACE_BEGUN : PACE_NONE;
         if (!job->replace || !job->replace->shares_time)
-            job->waited_ms = (uint32_t) MIN (waited_ms, job->timeout_ms);
+            job->waited_ms = (uint32_t) MIN_OF (waited_ms, job->timeout_ms);
         dispatcher_start (dispatcher, job);
     }
 }
@@ -263,7 +264,7 @@ void engine_abort (engine_t *self, loop_tasks_t *tasks)
 uint64_t engine_due_ms (const engine_t *self)
 {
     uint64_t due_ms = connection_sets_due_ms (&self->sets);
-    return self->order.waiting > 0 ? MIN (due_ms, self->order.due_ms) : due_ms;
+    return self->order.waiting > 0 ? MIN_OF (due_ms, self->order.due_ms) : due_ms;
 }
 
 void engine_list (engine_t *self)
@@ -292,7 +293,7 @@ void engine_poll (engine_t *self, int bell, uint64_t wait_ms)
     for (size_t i = 0; i < count; i++)
         self->polled[i] = self->sockets[i].item;
     self->polled[count] = (struct pollfd){.fd = bell, .events = POLLIN};
-    poll (self->polled, count + (bell >= 0), (int) MIN (wait_ms, INT_MAX));
+    poll (self->polled, count + (bell >= 0), (int) MIN_OF (wait_ms, INT_MAX));
     if (self->polled[count].revents)
         eventfd_read (bell, &(eventfd_t){0});
     for (size_t i = 0, k = 0; i < self->items_count; i++)

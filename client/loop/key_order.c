@@ -8,11 +8,11 @@
 
 #include <assert.h>
 #include <stdlib.h>
-#include <sys/param.h>
 #include <xxhash.h>
 
 #include "client/member_name.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 #define BUCKETS_COUNT 64u         /* at first; a power of 2 */
 constexpr uint64_t SWEEP_MS = 10; /* between two walks through all turns */
@@ -67,13 +67,14 @@ struct key_order_turn {
 
 /*  Lines and most turns fit a block of this size. Many are freed at once, more than malloc
  *  caches. */
-constexpr uint64_t BLOCK_BYTES = MAX (sizeof (line_t), sizeof (call_turn_t) + 2 * sizeof (claim_t));
+constexpr uint64_t TURN_BYTES = sizeof (call_turn_t) + 2 * sizeof (claim_t);
+constexpr uint64_t BLOCK_BYTES = sizeof (line_t) > TURN_BYTES ? sizeof (line_t) : TURN_BYTES;
 
 static void *s_allocate (key_order_t *self, size_t bytes)
 {
     if (bytes <= BLOCK_BYTES && self->spares_count > 0)
         return self->spares[--self->spares_count];
-    return memory_resize (NULL, 1, MAX (bytes, BLOCK_BYTES));
+    return memory_resize (NULL, 1, MAX_OF (bytes, BLOCK_BYTES));
 }
 
 static void s_free (key_order_t *self, void *block, size_t bytes)
@@ -110,7 +111,7 @@ static void s_grow (key_order_t *self)
 {
     line_t **old = self->buckets;
     size_t count = self->buckets_count;
-    self->buckets_count = MAX (2 * count, BUCKETS_COUNT);
+    self->buckets_count = MAX_OF (2 * count, BUCKETS_COUNT);
     self->buckets = memory_new (self->buckets_count, sizeof *self->buckets);
     for (size_t i = 0; i < count; i++)
         for (line_t *line; (line = old[i]);) {
@@ -295,18 +296,19 @@ static uint64_t s_limit_ms (key_order_t *self, const call_turn_t *turn, const lo
     if (task->batch) /* Its other keys must not fail with this one. */
         return UINT64_MAX;
     if (turn->kind == TURN_OF_SETS)
-        return task->came_ms + MIN (KEY_ORDER_PATIENCE_MS, timeout_ms / KEY_ORDER_PATIENCE_SHARE);
+        return task->came_ms +
+               MIN_OF (KEY_ORDER_PATIENCE_MS, timeout_ms / KEY_ORDER_PATIENCE_SHARE);
     uint64_t late_ms = task->queue_ms > 0 ? task->came_ms + task->queue_ms : UINT64_MAX;
     bool stalls = turn->claims->line->silences >= SILENCES_COUNT;
     uint64_t stalled_ms = stalls ? task->came_ms + timeout_ms : UINT64_MAX;
     *list_p = late_ms <= stalled_ms ? &self->late : &self->stalled;
-    return MIN (late_ms, stalled_ms);
+    return MIN_OF (late_ms, stalled_ms);
 }
 
 static void s_plan_expiry (key_order_t *self, const call_turn_t *turn, uint64_t earliest_ms)
 {
     uint64_t limit_ms = s_limit_ms (self, turn, TAILQ_FIRST (&turn->tasks), &(loop_tasks_t *){});
-    self->due_ms = MIN (self->due_ms, MAX (limit_ms, earliest_ms));
+    self->due_ms = MIN_OF (self->due_ms, MAX_OF (limit_ms, earliest_ms));
 }
 
 /*  Takes the tasks out of a turn whose waits have ended. Returns false if that has ended it. */
@@ -376,9 +378,9 @@ static void s_begin_granted (key_order_t *self, uint64_t now_ms)
             continue;
         loop_task_t *last = TAILQ_LAST (&turn->tasks, loop_tasks);
         if (turn->kind == TURN_OF_SETS) /* None of them may outlast its time-out. */
-            s_move_start (last, MIN (last->came_ms, TAILQ_FIRST (&turn->tasks)->came_ms));
+            s_move_start (last, MIN_OF (last->came_ms, TAILQ_FIRST (&turn->tasks)->came_ms));
         else {
-            last->queued_ms = now_ms - MIN (now_ms, last->came_ms);
+            last->queued_ms = now_ms - MIN_OF (now_ms, last->came_ms);
             s_move_start (last, last->came_ms + last->queued_ms);
         }
         if (turn->kind == TURN_BLOCKING) {
@@ -438,7 +440,7 @@ void key_order_leave (key_order_t *self, loop_task_t *task, cw_status_t status, 
     bool is_silent = status == CW_TIMEOUT || status == CW_NO_NODE || status == CW_UNKNOWN;
     line->silences = is_silent ? line->silences + 1 : 0;
     if (line->silences == SILENCES_COUNT)
-        self->due_ms = MIN (self->due_ms, now_ms);
+        self->due_ms = MIN_OF (self->due_ms, now_ms);
     /* If the others were sent after a set in doubt, they could replace its value. */
     if (status == CW_OK || status == CW_UNKNOWN || status == CW_INTERNAL)
         TAILQ_CONCAT (&self->skipped, &turn->tasks, stage);

@@ -16,13 +16,13 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
-#include <sys/param.h>
 #include <unistd.h>
 
 #include "client/client.h"
 #include "client/process.h"
 #include "engine.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t DEAF_MS = 10; /* the longest wait of a driver that has got no bell */
 /* The longest time that a task waits for those of waking callers. */
@@ -326,12 +326,12 @@ static void s_poll (loop_t *self, uint64_t wait_ms)
         self->bell = eventfd (0, EFD_CLOEXEC | EFD_NONBLOCK);
     int bell = self->bell;
     if (self->waking_count > 0)
-        wait_ms = MIN (wait_ms, GATHER_MS);
+        wait_ms = MIN_OF (wait_ms, GATHER_MS);
     self->is_polling = wait_ms > 0;
     s_unlock (self);
     engine_list (&self->engine);
     process_unlock (&self->engine_lock);
-    engine_poll (&self->engine, bell, bell >= 0 ? wait_ms : MIN (wait_ms, DEAF_MS));
+    engine_poll (&self->engine, bell, bell >= 0 ? wait_ms : MIN_OF (wait_ms, DEAF_MS));
     process_lock (&self->engine_lock);
     process_lock (&self->lock);
     self->is_polling = false;

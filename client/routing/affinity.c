@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "messages/minmax.h"
+
 /*  Returns the place of this id in `avoided`, or `avoided_count`. */
 static size_t s_find (const affinity_t *self, const char *id)
 {
@@ -75,7 +77,7 @@ affinity_verdict_t affinity_decide (affinity_t *self, affinity_answers_t heard, 
         /* The restart of one cluster's node must not decide for the other cluster. */
         if (!split && answers >= self->split_count)
             return s_move (self, other, AFFINITY_ADOPTS);
-        self->split_count = answers > self->split_count ? answers : self->split_count;
+        self->split_count = MAX_OF (answers, self->split_count);
         return AFFINITY_SPLIT;
     }
     if (split)

@@ -4,13 +4,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "client/mode.h"
 #include "directory.h"
 #include "discovery.h"
 #include "greeting.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "routing_table.h"
 
 /*  The waits for further answers begin with the first one, so they suit slow links too. */
@@ -245,9 +245,9 @@ bool cluster_check_tend (cw_client_t *client, size_t count, uint64_t now_ms)
         client->check = (cluster_check_t){.began_ms = now_ms};
     if (client->check.began_ms > 0) {
         affinity_cluster_t *answers = memory_new (count, sizeof *answers);
-        uint64_t last_ms = MAX (client->check.stepped_ms, client->check.began_ms);
-        client->check.stepped_ms = MAX (now_ms, last_ms);
-        client->check.waited_ms += MIN (client->check.stepped_ms - last_ms, STEP_MS);
+        uint64_t last_ms = MAX_OF (client->check.stepped_ms, client->check.began_ms);
+        client->check.stepped_ms = MAX_OF (now_ms, last_ms);
+        client->check.waited_ms += MIN_OF (client->check.stepped_ms - last_ms, STEP_MS);
         s_step (client, count, answers, now_ms);
         free (answers);
     }

@@ -9,6 +9,7 @@
 #include "greeting.h"
 #include "discovery.h"
 #include "node_order.h"
+#include "messages/minmax.h"
 
 /*  Dynamo's clients ask a random node every 10 s. */
 constexpr uint64_t HOMES_AGE_MS = 10'000;
@@ -214,7 +215,7 @@ void direct_routing_served (cw_client_t *client, size_t node, bool write, uint64
     /* One late reply, such as the first on a connection, must not mark a node as slow. Samples are
      * capped, so that it takes three in a row. */
     uint64_t max_us = HOMES_SLOWER_US / 2 + 4 * mean_us;
-    took_us = took_us < max_us ? took_us : max_us;
+    took_us = MIN_OF (took_us, max_us);
     link->took_us[write] = mean_us ? (7 * mean_us + took_us) / 8 : took_us;
     link->took_ms[write] = clock_now_ms ();
 }

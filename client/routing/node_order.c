@@ -3,9 +3,9 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "client/client.h"
+#include "messages/minmax.h"
 
 #define COMPARED_COUNT 16u
 
@@ -131,7 +131,7 @@ size_t node_order_choose (const cw_client_t *client, node_choice_t choice, uint6
     static const rank_t perfect;
     size_t chosen = choice.first %= choice.link_count;
     rank_t best = s_rank (client, choice, chosen, now_ms);
-    for (size_t i = 1; i < MAX (choice.link_count, choice.members_end); i++) {
+    for (size_t i = 1; i < MAX_OF (choice.link_count, choice.members_end); i++) {
         size_t index = i < choice.link_count ? (choice.first + i) % choice.link_count : i;
         if (memcmp (&best, &perfect, sizeof best) == 0)
             break;
@@ -150,7 +150,7 @@ bool node_order_has_other (const cw_client_t *client, node_choice_t choice, size
                            uint64_t now_ms)
 {
     uint64_t passed = choice.asked | node_order_bit (choice, link);
-    for (size_t i = 0; i < MAX (choice.link_count, choice.members_end); i++)
+    for (size_t i = 0; i < MAX_OF (choice.link_count, choice.members_end); i++)
         if (!(passed & node_order_bit (choice, i)) && s_is_candidate (client, choice, i, now_ms) &&
             s_tier (&client->links[i], i >= choice.link_count, now_ms) <= TIER_EJECTED &&
             (choice.after_id == 0 || client->links[i].watch.answered_id > choice.after_id))

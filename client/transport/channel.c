@@ -18,6 +18,7 @@
 #include "client/process.h"
 #include "messages/endpoint.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "messages/resolver.h"
 
 /*  Pause between two attempts to connect; it doubles. */
@@ -403,7 +404,7 @@ int channel_write (channel_t *self, bytes_t head, bytes_t body)
         }
         sent = rc > 0 ? (size_t) rc : 0;
     }
-    size_t of_head = sent < head.size ? sent : head.size;
+    size_t of_head = MIN_OF (sent, head.size);
     head = s_rest (head, of_head);
     body = s_rest (body, sent - of_head);
     /* A part may have been sent. If the rest cannot be queued, the connection is unusable. */

@@ -3,10 +3,10 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 #include <xxhash.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 /*  While a node is short of memory, it pauses messages of over 8 KiB. A bundle stays below that. */
 constexpr uint64_t BUNDLE_BYTES = 8'000;
@@ -219,7 +219,7 @@ int link_receive (link_t *self, bytes_t *reply)
     link_connection_t *connection = link_edit_connection (self);
     size_t offset = self->replies.size - connection->unread_bytes;
     *reply = bundle_next (self->replies, &offset);
-    connection->unread_bytes = self->replies.size - MIN (offset, self->replies.size);
+    connection->unread_bytes = self->replies.size - MIN_OF (offset, self->replies.size);
     return reply->size > 0 ? 1 : -1;
 }
 
@@ -237,7 +237,7 @@ void link_set_clock (link_t *self, uint64_t clock_ms, uint64_t sent_ms, uint64_t
     link_connection_t *connection = link_edit_connection (self);
     uint64_t clock_lead_ms = clock_ms - sent_ms; /* modulo 2^64 if our clock is ahead */
     if (connection->has_clock && (int64_t) (clock_lead_ms - connection->clock_lead_ms) > 0)
-        clock_lead_ms -= MIN (clock_lead_ms - connection->clock_lead_ms, now_ms - sent_ms);
+        clock_lead_ms -= MIN_OF (clock_lead_ms - connection->clock_lead_ms, now_ms - sent_ms);
     connection->has_clock = true;
     connection->clock_lead_ms = clock_lead_ms;
 }

@@ -1,7 +1,7 @@
 /*  outlier.c - see outlier.h. */
 #include "outlier.h"
 
-#include <sys/param.h>
+#include "messages/minmax.h"
 
 #define FACTOR 3u /* A late reply takes so many times the quickest other node's mean, ... */
 constexpr uint64_t MARGIN_MS = 100; /* ... and this time more. */
@@ -32,20 +32,20 @@ void outlier_forgive (outlier_t *self)
 void outlier_match (outlier_t *self, const outlier_t *other)
 {
     for (size_t i = 0; i < OUTLIER_CLASSES; i++)
-        self->mean_ms[i] = MAX (self->mean_ms[i], other->mean_ms[i]);
+        self->mean_ms[i] = MAX_OF (self->mean_ms[i], other->mean_ms[i]);
 }
 
 bool outlier_take (outlier_t *self, outlier_t *const *others, size_t count, unsigned class,
                    uint32_t took_ms, uint64_t now_ms)
 {
     uint32_t *mean_ms = &self->mean_ms[class];
-    took_ms = MAX (took_ms, 1);
+    took_ms = MAX_OF (took_ms, 1);
     *mean_ms = *mean_ms > 0 ? (3 * *mean_ms + took_ms) / 4 : took_ms;
     outlier_t *best = NULL;
     for (size_t i = 0; i < count; i++) {
         outlier_t *other = others[i];
         if (!outlier_is_slow (other, now_ms)) /* Its mean may be from a slow time long ago. */
-            other->mean_ms[class] = MIN (other->mean_ms[class], FACTOR * *mean_ms);
+            other->mean_ms[class] = MIN_OF (other->mean_ms[class], FACTOR * *mean_ms);
         if (!best || other->mean_ms[class] < best->mean_ms[class])
             best = other;
     }

@@ -2,12 +2,8 @@
 #include "backdating.h"
 
 #include "core/hlc.h"
+#include "messages/minmax.h"
 #include "counter_share.h"
-
-static uint64_t s_max (uint64_t a, uint64_t b)
-{
-    return a > b ? a : b;
-}
 
 static uint64_t s_ago (const backdating_t *write, uint64_t age_ms)
 {
@@ -46,9 +42,9 @@ static uint64_t s_read_hlc (const backdating_t *write, const object_t *base)
         return write->read_hlc;
     for (; below > hlc && (read = s_newest_read (write, base, below)) != NULL; below = read->hlc)
         if (sibling_is (read, KIND_VALUE))
-            hlc = s_max (hlc, counter_share_put_hlc (base, read, write->context));
+            hlc = MAX_OF (hlc, counter_share_put_hlc (base, read, write->context));
         else if (!counter_share_was_overruled (base, read, write->context))
-            hlc = s_max (hlc, read->hlc);
+            hlc = MAX_OF (hlc, read->hlc);
     return hlc;
 }
 
@@ -93,7 +89,7 @@ static uint64_t s_after_expiries (const backdating_t *write, const object_t *bas
                            : sibling_is (sibling, KINDS_LIVE) ? key_expiry_of (&ends, sibling)
                                                               : UINT64_MAX;
         if (ends_ms <= write->time_ms)
-            hlc = s_max (hlc, hlc_next (ends_ms, sibling->hlc));
+            hlc = MAX_OF (hlc, hlc_next (ends_ms, sibling->hlc));
     }
     return hlc;
 }
@@ -104,12 +100,12 @@ uint64_t backdating_expiry_hlc (uint64_t hlc, const context_t *context, const ob
     key_expiry_collect (base, &ends);
     for (size_t i = 0; i < ends.count; i++)
         if (lifetime_knows_expiry (context, ends.items[i]))
-            hlc = s_max (hlc, ends.items[i]->hlc);
+            hlc = MAX_OF (hlc, ends.items[i]->hlc);
     return hlc;
 }
 
 uint64_t backdating_hlc (const backdating_t *write, const object_t *base)
 {
-    uint64_t hlc = s_max (s_read_hlc (write, base), s_bound_hlc (write, base));
+    uint64_t hlc = MAX_OF (s_read_hlc (write, base), s_bound_hlc (write, base));
     return s_after_expiries (write, base, hlc);
 }

@@ -6,6 +6,7 @@
 #include "messages/memory.h"
 #include "core/bytes_map.h"
 #include "core/hlc.h"
+#include "messages/minmax.h"
 #include "counter_mark.h"
 #include "field_index.h"
 #include "backdating.h"
@@ -437,7 +438,7 @@ static uint64_t s_mark_hlc (const changer_t *changer, const object_t *local)
     if (changer->dots.decided == NULL)
         return changer->hlc;
     uint64_t newest = object_hlc (local);
-    return hlc_next (0, newest > changer->hlc ? newest : changer->hlc);
+    return hlc_next (0, MAX_OF (newest, changer->hlc));
 }
 
 /*  A delete of the key may name the last fields, to say that only those were removed. */

@@ -3,6 +3,7 @@
 
 #include "key_expiry.h"
 #include "witness.h"
+#include "messages/minmax.h"
 
 #define ACTOR UINT64_C (0x6772616365) /* "grace"; other actors are random, or hashes */
 #define FORM (UINT64_C (1) << WITNESS_COUNTER_BITS)
@@ -41,9 +42,9 @@ void delete_grace_note (const delete_grace_t *self, const object_t *local, objec
         uint64_t ends_ms = key_expiry_visible_until (&ends, version);
         if (ends_ms == UINT64_MAX)
             ends_ms = s_read_ms (self);
-        last_ms = ends_ms > last_ms ? ends_ms : last_ms;
+        last_ms = MAX_OF (ends_ms, last_ms);
     }
-    last_ms = last_ms < max_ms ? last_ms : max_ms;
+    last_ms = MIN_OF (last_ms, max_ms);
     if (last_ms > left_ms && last_ms > self->time_ms + LIMIT_PURGE_AGE_MS && last_ms < FORM)
         context_add (&result->context, (dot_t){ACTOR, FORM | last_ms});
 }
@@ -59,5 +60,5 @@ uint64_t delete_grace_until_ms (const object_t *object, uint64_t max_ms)
 {
     dot_t entry = {ACTOR, context_reach (&object->context, ACTOR)};
     uint64_t until_ms = sibling_is_witness_dot (entry) ? entry.counter & ~FORM : 0;
-    return until_ms < max_ms ? until_ms : max_ms;
+    return MIN_OF (until_ms, max_ms);
 }

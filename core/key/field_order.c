@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 size_t field_order_bytes (const object_t *object)
 {
@@ -74,7 +75,7 @@ static ranks_t s_bound (const field_order_t *self, const rank_span_t *span)
     if (HAS (rank_span, span, max)) {
         ranked_t last = {.score = span->max};
         size_t end = score_count_before (self->members, self->count, last, true);
-        ranks.end = end > ranks.first ? end : ranks.first;
+        ranks.end = MAX_OF (end, ranks.first);
     }
     return ranks;
 }
@@ -85,10 +86,10 @@ static ranks_t s_resolve (const field_order_t *self, const rank_span_t *span)
     int64_t low = (int64_t) bounds.first, high = (int64_t) bounds.end;
     int64_t first = (span->first < 0 ? high : low) + span->first;
     int64_t end = (span->last < 0 ? high : low) + span->last + 1;
-    first = (first > low ? first : low) - span->margin;
-    end = (end < high ? end : high) + span->margin;
-    first = first > 0 ? first : 0;
-    end = end < (int64_t) self->count ? end : (int64_t) self->count;
+    first = MAX_OF (first, low) - span->margin;
+    end = MIN_OF (end, high) + span->margin;
+    first = MAX_OF (first, 0);
+    end = MIN_OF (end, (int64_t) self->count);
     return first < end ? (ranks_t){(size_t) first, (size_t) end} : (ranks_t){0};
 }
 
@@ -107,13 +108,13 @@ key_name_list_t field_order_pick (const field_order_t *self, key_name_list_t nam
         ranks[i] = s_resolve (self, &spans.items[i]);
         max += ranks[i].end - ranks[i].first;
     }
-    max = max < self->count ? max : self->count;
+    max = MIN_OF (max, self->count);
     qsort (ranks, spans.count, sizeof *ranks, s_by_first);
     key_name_list_t all = {.items = memory_new (names.count + max, sizeof (key_name_t))};
     for (; all.count < names.count; all.count++)
         all.items[all.count].bytes = bytes_lend (names.items[all.count].bytes);
     for (size_t i = 0, rank = 0; i < spans.count; i++)
-        for (rank = rank > ranks[i].first ? rank : ranks[i].first; rank < ranks[i].end; rank++)
+        for (rank = MAX_OF (rank, ranks[i].first); rank < ranks[i].end; rank++)
             all.items[all.count++].bytes = self->members[rank].name;
     free (ranks);
     return all;

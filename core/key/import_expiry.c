@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 /*  An expiry version with this clock overrides notes, but loses to any that a client writes. */
 #define UNDATED_HLC 1u
@@ -31,7 +32,7 @@ static void s_init_side (import_side_t *side, const object_t *state, uint64_t wa
             continue;
         uint64_t its_ms = key_expiry_of (&side->expiries, &state->siblings.items[i]);
         side->uneven |= side->expiry_ms > 0 && its_ms != side->expiry_ms;
-        side->expiry_ms = its_ms > side->expiry_ms ? its_ms : side->expiry_ms;
+        side->expiry_ms = MAX_OF (its_ms, side->expiry_ms);
     }
     const sibling_t *newest = key_expiry_find (state);
     if (newest && newest->hlc != UNDATED_HLC && key_expiry_read (newest) > wall_ms)
@@ -186,7 +187,7 @@ static bool s_fits (const expiry_plan_t *self, uint64_t *since)
         uint64_t its_ms = key_expiry_of (&self->expiries, &version);
         bool early = self->uneven && its_ms < self->expiry_ms && its_ms == planned->note;
         fits = fits && (its_ms == self->expiry_ms || early);
-        *since = version.hlc < *since ? version.hlc : *since;
+        *since = MIN_OF (version.hlc, *since);
     }
     return fits;
 }

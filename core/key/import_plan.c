@@ -10,6 +10,7 @@
 #include "import_expiry.h"
 #include "import_fold.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "counter_span.h"
 
 #define TAG_STEP (1ull << 32) /* between the actors of a field's restored shares */
@@ -163,7 +164,7 @@ static bool s_add_value (planner_t *self, sides_t *field, const sibling_t *filed
 static uint64_t s_end (const object_t *side, bytes_t field, bytes_t value, uint64_t key_ms)
 {
     uint64_t end_ms = view_value_expiry (side, field, value);
-    return end_ms < key_ms ? end_ms : key_ms;
+    return MIN_OF (end_ms, key_ms);
 }
 
 /*  Decides on a value that a reader of the file would see. */
@@ -178,7 +179,7 @@ static void s_plan_value (planner_t *self, sides_t *field, bytes_t value)
                                                        : NULL;
     if (present_ms > wall_ms && (present_ms > end_ms || !self->versioned))
         end_ms = present_ms;
-    end_ms = end_ms < self->next_ms ? end_ms : self->next_ms;
+    end_ms = MIN_OF (end_ms, self->next_ms);
     if (merged_ms < end_ms && (surviving || self->rules.revive)) {
         const sibling_t *extended = surviving ? s_find_value (surviving, value) : NULL;
         if (s_add_value (self, field, s_find_value (&field->filed, value), end_ms, extended))

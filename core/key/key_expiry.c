@@ -2,6 +2,7 @@
 #include "key_expiry.h"
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "witness.h"
 
 void key_expiry_collect (const object_t *object, key_expiries_t *ends)
@@ -44,7 +45,7 @@ uint64_t key_expiry_of (const key_expiries_t *ends, const sibling_t *version)
 uint64_t key_expiry_visible_until (const key_expiries_t *ends, const sibling_t *version)
 {
     uint64_t key_ms = key_expiry_of (ends, version), own_ms = version_times (version).own_ms;
-    return own_ms < key_ms ? own_ms : key_ms;
+    return MIN_OF (own_ms, key_ms);
 }
 
 bool key_expiry_any (const object_t *object)
@@ -74,8 +75,8 @@ static void s_span (const object_t *object, uint64_t *first_ms, uint64_t *last_m
         if (!sibling_is (&object->siblings.items[i], KINDS_LIVE))
             continue;
         uint64_t its_ms = key_expiry_of (&ends, &object->siblings.items[i]);
-        *first_ms = its_ms < *first_ms ? its_ms : *first_ms;
-        *last_ms = its_ms > *last_ms ? its_ms : *last_ms;
+        *first_ms = MIN_OF (its_ms, *first_ms);
+        *last_ms = MAX_OF (its_ms, *last_ms);
     }
 }
 
@@ -109,7 +110,7 @@ uint64_t key_expiry_last (const object_t *object, const bytes_t *field)
         uint64_t ends_ms = meant && sibling_is (sibling, KINDS_LIVE)
                                ? key_expiry_visible_until (&ends, sibling)
                                : 0;
-        last_ms = ends_ms > last_ms ? ends_ms : last_ms;
+        last_ms = MAX_OF (ends_ms, last_ms);
     }
     return last_ms;
 }

@@ -2,6 +2,7 @@
 #include "lifetime.h"
 
 #include "core/hlc.h"
+#include "messages/minmax.h"
 
 lifetime_t lifetime_view (const object_t *object, uint64_t time_ms)
 {
@@ -16,16 +17,16 @@ lifetime_t lifetime_view (const object_t *object, uint64_t time_ms)
             continue;
         uint64_t its_ms = is_expiry ? key_expiry_read (sibling) : key_expiry_of (&ends, sibling);
         if (its_ms <= time_ms)
-            ended.ends_ms = its_ms > ended.ends_ms ? its_ms : ended.ends_ms;
+            ended.ends_ms = MAX_OF (its_ms, ended.ends_ms);
         else if (!is_expiry && version_times (sibling).own_ms > time_ms) {
-            alive.ends_ms = its_ms > alive.ends_ms ? its_ms : alive.ends_ms;
-            alive.since = sibling->hlc < alive.since ? sibling->hlc : alive.since;
+            alive.ends_ms = MAX_OF (its_ms, alive.ends_ms);
+            alive.since = MIN_OF (sibling->hlc, alive.since);
         }
     }
     /* A new expiry time replaces those that have not passed, so it inherits their `since`. */
     for (size_t i = 0; i < ends.count && key_expiry_read (ends.items[i]) > time_ms; i++) {
         uint64_t since = version_expiry (ends.items[i]).since_hlc;
-        alive.since = since < alive.since ? since : alive.since;
+        alive.since = MIN_OF (since, alive.since);
     }
     return alive.ends_ms > 0 ? alive : ended;
 }

@@ -8,6 +8,7 @@
 #include "object_codec.h"
 #include "object_data.h"
 #include "core/bytes_map.h"
+#include "messages/minmax.h"
 #include "witness.h"
 
 int object_decode (bytes_t state, object_t *object)
@@ -246,7 +247,7 @@ size_t object_fields (const object_t *object, size_t *max)
             continue;
         uint32_t *versions = bytes_map_add (&names, object->siblings.items[i].field, 0);
         count += ++*versions == 1;
-        *max = *versions > *max ? *versions : *max;
+        *max = MAX_OF (*versions, *max);
     }
     bytes_map_clear (&names);
     return count;

@@ -7,6 +7,7 @@
 #include "ballot.h"
 #include "context.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "messages/pack.h"
 #include "messages/patch.h"
 
@@ -508,8 +509,8 @@ static size_t s_skip_common (reader_t *reader, size_t max, const sibling_list_t 
     const uint8_t *from = s_start_of (siblings, first, data);
     size_t common = patch_common (bytes_view (from, (size_t) (data.data + data.size - from)),
                                   bytes_view (reader->at, (size_t) (reader->end - reader->at)));
-    size_t low = 0, high = max < siblings->count - first ? max : siblings->count - first;
-    high = high < common / MIN_SIBLING_BYTES ? high : common / MIN_SIBLING_BYTES;
+    size_t low = 0, high = MIN_OF (max, siblings->count - first);
+    high = MIN_OF (high, common / MIN_SIBLING_BYTES);
     while (low < high) {
         size_t middle = (low + high + 1) / 2;
         if (s_start_of (siblings, first + middle, data) <= from + common)

@@ -4,6 +4,7 @@
 #include <assert.h>
 
 #include "object_codec.h"
+#include "messages/minmax.h"
 
 bool object_data_is_sound (const object_t *object)
 {
@@ -64,7 +65,7 @@ bool object_data_fits (const object_t *object, bytes_t data)
         context->ex.count > LIMIT_SIBLINGS_COUNT)
         return false;
     /* A put's reply may except each sibling. */
-    uint64_t excepted = siblings < LIMIT_VERSIONS_COUNT ? siblings : LIMIT_VERSIONS_COUNT;
+    uint64_t excepted = MIN_OF (siblings, LIMIT_VERSIONS_COUNT);
     uint64_t context_bytes = (context->vv.count + context->ex.count + excepted + 4) * DOT_BYTES;
     for (size_t i = 0; i < context->scopes.count; i++) {
         const scope_t *scope = &context->scopes.items[i];

@@ -10,6 +10,7 @@
 #include "exemptions.h"
 #include "slot_rows.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "one_machine.h"
 #include "slot_table.h"
 
@@ -64,7 +65,7 @@ static uint32_t s_count_owners (const sim_t *sim)
     uint32_t owners = 0;
     for (uint8_t i = 0; i < wanted->count; i++) {
         uint32_t count = s_count_in (sim, wanted->regions[i].region);
-        owners += count < wanted->regions[i].n ? count : wanted->regions[i].n;
+        owners += MIN_OF (count, wanted->regions[i].n);
     }
     return owners;
 }

@@ -3,6 +3,7 @@
 
 #include "core/hash.h"
 #include "core/ring.h"
+#include "messages/minmax.h"
 #include "exemptions.h"
 #include "simulator/names.h"
 #include "slot_table.h"
@@ -88,7 +89,7 @@ bool read_quorum_overlaps (const sim_t *sim, const call_t *read, const past_writ
     if (sim->plan.first_n > 0)
         return read_quorum_meets (sim, read->scope, write->scope);
     return !exemptions_apply (sim, EXEMPT_WEAK_QUORUM,
-                              (uint32_t) write->acked_w + read->r <= (n < nodes ? n : nodes));
+                              (uint32_t) write->acked_w + read->r <= MIN_OF (n, nodes));
 }
 
 /* ---- how many slots there are ---- */

@@ -2,6 +2,7 @@
 #include "session_time.h"
 #include "read_quorum.h"
 
+#include "messages/minmax.h"
 #include "simulator/clocks.h"
 
 /*  Whether the replicas that answered had the put, and had not removed it: it is missing because
@@ -24,7 +25,7 @@ void session_time_check (sim_t *sim, uint32_t index, const uint64_t *values)
     uint64_t now_ms = clocks_used_ms (sim, &sim->nodes[attempt->node], ROLE_COORDINATOR);
     uint64_t reached_ms = attempt->floor ? clocks_reached_ms (sim) : 0;
     attempt->elapsed = (elapsed_t){.hidden_ms = attempt->before.hidden_ms,
-                                   .passed_ms = reached_ms > now_ms ? reached_ms : now_ms,
+                                   .passed_ms = MAX_OF (reached_ms, now_ms),
                                    .count = sim->history.changes_count};
     for (uint32_t i = 0; i < sim->history.changes_count; i++) {
         const past_write_t *change = &sim->history.changes[i];

@@ -11,6 +11,7 @@
 #include "core/ring.h"
 #include "exemptions.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "store/record.h"
 #include "simulator/names.h"
 #include "inventory.h"
@@ -343,7 +344,7 @@ static uint32_t s_match (const sim_t *sim, const stored_slots_t *stored, size_t 
     for (unsigned s = 0; s < sim->plan.settings.n; s++)
         if (free >> s & 1) {
             uint32_t count = 1 + s_match (sim, stored, node + 1, taken | 1u << s);
-            best = count > best ? count : best;
+            best = MAX_OF (count, best);
         }
     return best;
 }

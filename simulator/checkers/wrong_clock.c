@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "actors/coordinator/coordinator_state.h"
+#include "messages/minmax.h"
 #include "exemptions.h"
 #include "simulator/clocks.h"
 
@@ -57,7 +58,7 @@ static int64_t s_allowed_ms (const sim_t *sim, const node_t *node)
         int64_t trip_us = (int64_t) ring_distance_us (coordinator->ring, members[i].node);
         int64_t late_ms =
             trip_us > 0 ? trip_us / 1000 : s_untimed_ms (node, members[i].node, error_ms);
-        trip_ms = late_ms > trip_ms ? late_ms : trip_ms;
+        trip_ms = MAX_OF (late_ms, trip_ms);
         clocks++;
         known |= s_first_shard (sim, node, members[i].node);
     }
@@ -85,5 +86,5 @@ int64_t wrong_clock_excused_ms (const sim_t *sim, const node_t *node)
         return 0;
     const coordinator_t *coordinator = node->actors[ROLE_COORDINATOR].core;
     int64_t error_ms = s_error_ms (sim, coordinator), allowed_ms = s_allowed_ms (sim, node);
-    return error_ms > allowed_ms ? allowed_ms : error_ms < -allowed_ms ? -allowed_ms : error_ms;
+    return error_ms > allowed_ms ? allowed_ms : MAX_OF (error_ms, -allowed_ms);
 }

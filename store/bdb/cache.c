@@ -12,6 +12,7 @@
 #include "store/steady_clock.h"
 #include "store/host_limits.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t MB = 1 << 20;
 
@@ -68,7 +69,7 @@ struct cache {
 
 static uint64_t s_clamp (uint64_t number, uint64_t min, uint64_t max)
 {
-    return number > max ? max : number < min ? min : number;
+    return number > max ? max : MAX_OF (number, min);
 }
 
 static uint64_t s_less (uint64_t number, uint64_t taken)

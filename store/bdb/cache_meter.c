@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include "messages/minmax.h"
+
 /* The largest page of a database; other files only hold room in the cache. */
 constexpr uint64_t PAGE_BYTES_MAX = 65'536;
 
@@ -23,7 +25,7 @@ void cache_meter_update (cache_meter_t *self, DB_ENV *env, uint64_t size_bytes)
     for (DB_MPOOL_FSTAT **at = files; at != NULL && *at != NULL; at++) {
         const DB_MPOOL_FSTAT *file = *at;
         if (file->st_pagesize > PAGE_BYTES_MAX) {
-            room_bytes -= file->st_pagesize < room_bytes ? file->st_pagesize : room_bytes;
+            room_bytes -= MIN_OF (file->st_pagesize, room_bytes);
             continue;
         }
         hits += file->st_cache_hit;
@@ -34,5 +36,5 @@ void cache_meter_update (cache_meter_t *self, DB_ENV *env, uint64_t size_bytes)
     self->figures.hits += s_rise (&self->hits, hits);
     self->figures.misses += s_rise (&self->misses, misses);
     self->figures.size_bytes = size_bytes;
-    self->figures.used_bytes = entered_bytes < room_bytes ? entered_bytes : room_bytes;
+    self->figures.used_bytes = MIN_OF (entered_bytes, room_bytes);
 }

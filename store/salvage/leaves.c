@@ -9,6 +9,7 @@
 #include "store/bdb/trees/bases.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "store/bdb/io/overlay.h"
 #include "store/record.h"
 #include "store/bdb/trees/slabs.h"
@@ -53,13 +54,13 @@ static bool s_read (leaves_t *self, uint32_t number, uint8_t *page)
 static void s_read_overflow (leaves_t *self, const leaves_cursor_t *cursor, const page_item_t *item,
                              size_t max, buffer_t *into)
 {
-    size_t left = item->size < max ? item->size : max;
+    size_t left = MIN_OF (item->size, max);
     if (page_lsn (cursor->page) > self->options.consistent)
         return;
     for (uint32_t number = item->overflow; number != 0 && left > 0;) {
         s_read (self, number, self->scratch);
         page_header_t header = page_header (self->scratch);
-        size_t size = header.used < left ? header.used : left;
+        size_t size = MIN_OF (header.used, left);
         if (header.type != PAGE_OVERFLOW || header.number != number || size == 0 ||
             size > leaf_room (self->options.page_bytes) ||
             page_lsn (self->scratch) > self->options.consistent ||
@@ -190,7 +191,7 @@ static void s_prefix (bytes_t key, uint8_t prefix[PREFIX_BYTES])
 {
     memset (prefix, 0, PREFIX_BYTES);
     if (key.size > 0)
-        memcpy (prefix, key.data, key.size < PREFIX_BYTES ? key.size : PREFIX_BYTES);
+        memcpy (prefix, key.data, MIN_OF (key.size, PREFIX_BYTES));
 }
 
 /*  The first or the last key of a leaf, which the caller owns. */
@@ -409,5 +410,5 @@ void leaves_value (leaves_t *self, const leaves_cursor_t *cursor, size_t max, bu
     if (item->overflow)
         s_read_overflow (self, cursor, item, max, value);
     else
-        buffer_append (value, item->bytes.data, item->bytes.size < max ? item->bytes.size : max);
+        buffer_append (value, item->bytes.data, MIN_OF (item->bytes.size, max));
 }

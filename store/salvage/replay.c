@@ -18,6 +18,7 @@
 #include "store/bdb/log/log_files.h"
 #include "store/bdb/log/log_record.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "store/bdb/io/overlay.h"
 #include "store/bdb/pages/page.h"
 #include "store/bdb/io/vfs.h"
@@ -267,8 +268,8 @@ static bool s_recover (work_t *self, uint64_t cache_bytes)
     DB_ENV *env = NULL;
     io_error_t io_error = {};
     cache_bytes = cache_bytes == STORE_CACHE_AUTO ? CACHE_BYTES_AUTO : cache_bytes;
-    cache_bytes = cache_bytes < CACHE_BYTES_MIN ? CACHE_BYTES_MIN : cache_bytes;
-    cache_bytes = cache_bytes > CACHE_BYTES_MAX ? CACHE_BYTES_MAX : cache_bytes;
+    cache_bytes = MAX_OF (cache_bytes, CACHE_BYTES_MIN);
+    cache_bytes = MIN_OF (cache_bytes, CACHE_BYTES_MAX);
     io_error_bind (&io_error);
     vfs_install (true, true);
     db_env_set_func_pread (s_read_page);

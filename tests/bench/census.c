@@ -10,6 +10,7 @@
 #include "actors/gossip/gossip_state.h"
 #include "actors/runtime/config/config.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "simulator/run.h"
 #include "simulator/checkers/replies.h"
 #include "simulator/names.h"
@@ -224,11 +225,11 @@ static void s_rest (sim_t *sim, census_t *census)
         for (size_t role = 0; role < ROLE_COUNT; role++) {
             double rate = (double) sim->nodes[i].sent[role] / census->rest_s;
             census->mean[role] += rate / (double) count;
-            census->max[role] = rate > census->max[role] ? rate : census->max[role];
+            census->max[role] = MAX_OF (rate, census->max[role]);
             all += rate;
         }
         census->mean_all += all / (double) count;
-        census->max_all = all > census->max_all ? all : census->max_all;
+        census->max_all = MAX_OF (all, census->max_all);
         census->min_all = i == 0 || all < census->min_all ? all : census->min_all;
     }
 }

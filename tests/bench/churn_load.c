@@ -16,6 +16,7 @@
 #include <time.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "stream.h"
 
 #define CLIENTS_COUNT 128u
@@ -191,7 +192,7 @@ static void s_wait (churn_t *self, uint64_t now_us)
     double wait_us = self->next_us - (double) now_us;
     if (self->busy == CLIENTS_COUNT || s_is_over (self, now_us) || wait_us > LATE_US / 10.0)
         wait_us = LATE_US / 10.0;
-    struct timespec wait = {.tv_nsec = 1000 * (long) (wait_us > NAP_US ? wait_us : NAP_US)};
+    struct timespec wait = {.tv_nsec = 1000 * (long) MAX_OF (wait_us, NAP_US)};
     if (ppoll (self->polls, CLIENTS_COUNT, &wait, NULL) <= 0)
         return;
     now_us = s_now_us ();

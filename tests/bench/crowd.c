@@ -11,6 +11,7 @@
 #include "actors/gossip/gossip_state.h"
 #include "core/ring.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 #define N 3u
 constexpr uint64_t SECOND_US = 1'000'000;
@@ -341,7 +342,7 @@ double crowd_busiest (const crowd_t *self)
 {
     uint64_t max = 0;
     for (size_t i = 0; i < self->count; i++)
-        max = self->nodes[i].frames > max ? self->nodes[i].frames : max;
+        max = MAX_OF (self->nodes[i].frames, max);
     return (double) max * SECOND_US / (double) (self->now_us - self->counts.since_us);
 }
 

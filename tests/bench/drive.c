@@ -11,6 +11,7 @@
 #include <zmq.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "shopper.h"
 
 #define STEP 2654435761u /* a prime: keys follow each other in no order, and each comes once */
@@ -226,9 +227,7 @@ void drive_fill (const servers_t *servers, stock_t *stock)
                     .stock = stock,
                     .ask = ASK_PUT,
                     .clients = FILL_CLIENTS,
-                    .depth = depth == 0           ? 1
-                             : depth > FILL_DEPTH ? FILL_DEPTH
-                                                  : depth,
+                    .depth = depth == 0 ? 1 : MIN_OF (depth, FILL_DEPTH),
                     .seconds = 86400,
                     .operations = stock->count};
     unsigned tries = 0;

@@ -9,6 +9,7 @@
 #include "bare.h"
 #include "client/routing/routing_table.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 /*  Large values have fewer keys, so that the cache holds all. */
 constexpr uint64_t STOCK_BYTES = 32 * 1024 * 1024;
@@ -174,7 +175,7 @@ stock_t *site_stock (site_t *self, uint32_t bytes, bool swaps, uint32_t many, ui
         exit (1);
     }
     stock_t *stock = &self->stocks[self->stocks_count++];
-    uint32_t keys = PLACES_KEYS < STOCK_BYTES / bytes ? PLACES_KEYS : STOCK_BYTES / bytes;
+    uint32_t keys = (uint32_t) MIN_OF (PLACES_KEYS, STOCK_BYTES / bytes);
     if (self->place->keys > 0)
         keys = self->place->keys == PLACES_MANY ? many : self->place->keys;
     stock_init (stock, max > 0 && max < keys ? (uint32_t) max : keys, bytes);

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 constexpr double MB = 1024.0 * 1024;
 constexpr uint64_t IDLE_SETTLE_S = 3; /* after the start */
@@ -116,7 +117,7 @@ static uint64_t s_write_log (const servers_t *servers, stock_t *stock)
 double probe_recovery (const run_options_t *options, char note[PROBE_NOTE_BYTES])
 {
     double seconds[TAKES_MAX];
-    size_t rounds = options->rounds < TAKES_MAX ? options->rounds : TAKES_MAX;
+    size_t rounds = MIN_OF (options->rounds, TAKES_MAX);
     uint64_t puts = 0;
     for (size_t i = 0; i < rounds; i++) {
         servers_t servers;

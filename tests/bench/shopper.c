@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "messages/minmax.h"
+
 #define STEPS_COUNT 10u
 #define WORDS_COUNT 6u
 constexpr uint64_t WORD_BYTES = 160;
@@ -60,7 +62,7 @@ static uint64_t s_keys; /* of all shoppers */
 static void s_append (buffer_t *buffer, const char *text, size_t size)
 {
     size_t length = strlen (text);
-    buffer_print (buffer, "$%zu\r\n%s", size > length ? size : length, text);
+    buffer_print (buffer, "$%zu\r\n%s", MAX_OF (size, length), text);
     if (size > length && buffer_reserve (buffer, size - length) == 0) {
         memset (buffer->data + buffer->size, '.', size - length);
         buffer->size += size - length;

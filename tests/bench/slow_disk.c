@@ -26,6 +26,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "messages/minmax.h"
+
 constexpr uint64_t TRANSFER_BYTES = 1 << 20; /* of one request */
 #define WAITING_COUNT 4096u                  /* far more than the queue of a loop device holds */
 #define CACHED_COUNT 65536u                  /* writes; a full cache is emptied */
@@ -141,7 +143,7 @@ static int s_flush (disk_t *self)
 
 static uint64_t s_later (uint64_t one_ns, uint64_t other_ns)
 {
-    return one_ns > other_ns ? one_ns : other_ns;
+    return MAX_OF (one_ns, other_ns);
 }
 
 /*  Charges a request that arrives now, and returns when the quota lets it begin. */

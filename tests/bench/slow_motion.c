@@ -26,6 +26,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "messages/minmax.h"
+
 constexpr int64_t SECOND_NS = 1'000'000'000;
 /* The CPU time between two sleeps; each leaves the caches cold. */
 constexpr int64_t GRAIN_NS = 1'000'000;
@@ -117,9 +119,7 @@ static void s_pay (void)
             credit_ns += waits_ns - waited_ns - (cpu_ns - paid_ns) * (factor - 1);
         if (credit_ns < 0)
             s_sleep (-credit_ns);
-        credit_ns = credit_ns < 0                   ? 0
-                    : credit_ns < GRAIN_NS * factor ? credit_ns
-                                                    : GRAIN_NS * factor;
+        credit_ns = credit_ns < 0 ? 0 : MIN_OF (credit_ns, GRAIN_NS * factor);
         paid_ns = cpu_ns;
         waited_ns = waits_ns;
     }
@@ -169,7 +169,7 @@ static int64_t s_longer (int64_t time)
 
 static int s_longer_ms (int ms)
 {
-    return s_longer (ms) < INT32_MAX ? (int) s_longer (ms) : INT32_MAX;
+    return (int) MIN_OF (s_longer (ms), INT32_MAX);
 }
 
 /*  The node's shim waits by futex. */

@@ -3,10 +3,10 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "messages/codec.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "report.h"
 #include "shopper.h"
 #include "stream.h"
@@ -75,7 +75,7 @@ static sums_t s_round (site_t *site, const run_options_t *options, const load_t 
                    .depth = load->depth,
                    .seconds = options->seconds,
                    .operations = options->operations,
-                   .lifetime_s = MAX ((unsigned) options->seconds, LIFETIME_MIN_S)};
+                   .lifetime_s = (unsigned) MAX_OF ((unsigned) options->seconds, LIFETIME_MIN_S)};
     outcome_t *outcome = memory_new (1, sizeof *outcome);
     uint64_t made_before = shopper_keys ();
     double stored_before = s_stored_keys (site);
@@ -113,7 +113,7 @@ static sums_t s_sum (const sums_t *rounds, size_t count)
 static void s_print (FILE *file, const load_t *load, const char *when, sums_t sums)
 {
     fprintf (file, "| %s | %s | %.0f | %.0f | %.0f | %.0f | %.0f |\n", load->place, when,
-             sums.made / sums.seconds, MAX (sums.gone, 0) / sums.seconds,
+             sums.made / sums.seconds, MAX_OF (sums.gone, 0) / sums.seconds,
              sums.commands / sums.seconds, sums.cpu_us / sums.commands,
              sums.written_bytes / sums.commands);
 }

@@ -9,9 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
-#include <sys/param.h>
 #include <sys/syscall.h>
 #include <unistd.h>
+
+#include "messages/minmax.h"
 
 typedef void (each_fn) (void *argument, pid_t pid, pid_t thread);
 
@@ -98,14 +99,14 @@ void usage_read (const pid_t *pids, size_t count, usage_t *usage)
 
 void usage_since (usage_t *usage, const usage_t *before)
 {
-    usage->read_bytes -= MIN (before->read_bytes, usage->read_bytes);
-    usage->written_bytes -= MIN (before->written_bytes, usage->written_bytes);
+    usage->read_bytes -= MIN_OF (before->read_bytes, usage->read_bytes);
+    usage->written_bytes -= MIN_OF (before->written_bytes, usage->written_bytes);
     for (size_t i = 0; i < before->count; i++) {
         usage_thread_t *thread = s_thread (usage, before->threads[i].name);
         const usage_thread_t *then = &before->threads[i];
         /* A thread that has ended takes its counters with it. */
-        thread->cpu_ns -= then->cpu_ns < thread->cpu_ns ? then->cpu_ns : thread->cpu_ns;
-        thread->switches -= then->switches < thread->switches ? then->switches : thread->switches;
+        thread->cpu_ns -= MIN_OF (then->cpu_ns, thread->cpu_ns);
+        thread->switches -= MIN_OF (then->switches, thread->switches);
     }
 }
 

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "stream.h"
 #include "ycsb_store.h"
 
@@ -70,7 +71,7 @@ static void s_end (buffer_t *out, size_t start)
 /*  Removes `size` bytes from the front, or all that are left, and returns them. */
 static bytes_t s_take (bytes_t *rest, size_t size)
 {
-    bytes_t front = bytes_view (rest->data, size < rest->size ? size : rest->size);
+    bytes_t front = bytes_view (rest->data, MIN_OF (size, rest->size));
     if (front.size > 0)
         *rest = bytes_view (rest->data + front.size, rest->size - front.size);
     return front;

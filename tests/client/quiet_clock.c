@@ -9,9 +9,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 #include <time.h>
 #include <unistd.h>
+
+#include "messages/minmax.h"
 
 constexpr uint64_t START_US = 3'600'000'000; /* The client takes a time of 0 for long ago. */
 constexpr uint64_t TICK_US = 5'000;
@@ -65,7 +66,7 @@ static void *s_tick (void *argument)
         usleep (TICK_US);
         uint64_t slept_us = s_read_us (CLOCK_MONOTONIC) - began_us;
         if (s_others_sleep ())
-            atomic_fetch_add (&s_asleep_us, MIN (slept_us, TICK_MAX_US));
+            atomic_fetch_add (&s_asleep_us, MIN_OF (slept_us, TICK_MAX_US));
     }
     return argument;
 }

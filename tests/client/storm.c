@@ -4,6 +4,7 @@
 #include <stdatomic.h>
 
 #include "stage.h"
+#include "messages/minmax.h"
 
 #define THREADS_COUNT 12u
 constexpr uint64_t LARGE_BYTES = 300'000; /* of each fourth thread's values */
@@ -41,7 +42,7 @@ static void s_check (worker_t *self, const cw_bytes_t *values, size_t count)
         memcpy (&version, values[i].data, sizeof version);
         EXPECT (memcmp (values[i].data, s_make_value (self, version).data, self->size) == 0,
                 "%s has a value of its own", self->key);
-        newest = version > newest ? version : newest;
+        newest = MAX_OF (version, newest);
     }
     EXPECT (newest >= self->stored && newest <= self->sent, "%s has version %u, after %u of %u",
             self->key, newest, self->stored, self->sent);

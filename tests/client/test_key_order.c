@@ -1,6 +1,5 @@
 /*  test_key_order.c - which calls on one key wait for each other, and which sets are skipped. */
 #include <criterion/criterion.h>
-#include <sys/param.h>
 
 #include "cases.h"
 #include "client/call_job.h"
@@ -276,7 +275,7 @@ Test (key_order, threads_skip_sets_too)
 
 Test (key_order, unlike_sets_are_all_sent)
 {
-    static const uint8_t bytes[MAX (CW_PUT_ID_BYTES, LIMIT_TAG_BYTES)];
+    static const uint8_t bytes[CW_PUT_ID_BYTES + LIMIT_TAG_BYTES];
     static const struct {
         cw_options_t options;
         cw_call_options_t with;

@@ -2,6 +2,7 @@
 #include <criterion/criterion.h>
 
 #include "client/dispatch/window.h"
+#include "messages/minmax.h"
 
 static size_t s_room (const window_t *window)
 {
@@ -91,7 +92,7 @@ Test (window, work_that_yields_shrinks_for_a_queue_but_not_for_a_slow_disk)
     for (uint64_t i = 100; i < 400; i++) { /* From now on, even a lone read is slow. */
         window_sample_t sample = s_sample (1000 * i, 300, s_room (&window));
         window_take (&window, WINDOW_DELAY, &sample);
-        min = s_room (&window) < min ? s_room (&window) : min;
+        min = MIN_OF (s_room (&window), min);
     }
     cr_expect (min == 2 && s_room (&window) > 16);
 }

@@ -14,6 +14,7 @@
 #include "core/ring.h"
 #include "core/role.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "messages/request.h"
 
 constexpr uint64_t MS = 1'000; /* in microseconds */
@@ -154,7 +155,7 @@ static inline message_t *drive_snapshot (const settings_t *settings, size_t coun
 {
     message_t *message = message_new (MESSAGE_snapshot);
     snapshot_t *snapshot = &message->snapshot;
-    size_t filled = count < settings->n ? count : settings->n;
+    size_t filled = MIN_OF (count, settings->n);
     snapshot->identity = (identity_t) {.cluster = 99,
                                        .cluster_name = bytes_copy ("demo", 4),
                                        .node = 1,

@@ -12,6 +12,7 @@
 #include "core/ring.h"
 #include "core/rng.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 #define MEMBERS 16
 
@@ -102,7 +103,7 @@ static void s_expect_sound (const fixture_t *self, size_t here)
                 cr_assert (row[s] == 0 || row[s] != row[other], "partition %u, slots %u and %u", p,
                            s, other);
         }
-        cr_assert_eq (filled, here < self->n ? here : self->n, "partition %u", p);
+        cr_assert_eq (filled, MIN_OF (here, self->n), "partition %u", p);
     }
 }
 
@@ -118,7 +119,7 @@ static unsigned s_zone_worst (const fixture_t *self)
                 const member_t *next = s_owner (self, (size_t) p * self->n + other);
                 same += next && bytes_equal (next->zone, one->zone);
             }
-            worst = same > worst ? same : worst;
+            worst = MAX_OF (same, worst);
         }
     return worst;
 }

@@ -25,6 +25,8 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
+#include "messages/minmax.h"
+
 constexpr int64_t BLOCK_BYTES = 4096;
 #define DESCRIPTORS 65536
 #define FILES_MAX 65536
@@ -512,7 +514,7 @@ ssize_t pwritev64 (int, const struct iovec *, int, off_t) __attribute__ ((alias 
 /*  Marks the bytes between the old and the new end as changed. */
 static void s_resized (watched_t *file, off_t before, off_t after)
 {
-    s_soil (file, before < after ? before : after, before < after ? after : before);
+    s_soil (file, MIN_OF (before, after), MAX_OF (before, after));
 }
 
 int ftruncate (int descriptor, off_t size)

@@ -11,6 +11,7 @@
 
 #include "messages/memory.h"
 #include "messages/message.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t LINE_BYTES = 1 << 20;
 
@@ -46,7 +47,7 @@ static void s_fill_list (const field_t *field, void *member, uint64_t *count)
     struct {
         void *items;
         size_t count;
-    } list = {.count = field->max < 2 ? (size_t) field->max : 2};
+    } list = {.count = (size_t) MIN_OF (field->max, 2)};
     list.items = memory_new (list.count, field->schema->size);
     for (size_t i = 0; i < list.count; i++)
         s_fill (field->schema, (uint8_t *) list.items + i * field->schema->size, count);

@@ -11,6 +11,7 @@
 #include "core/key/object.h"
 #include "core/ring.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "messages/request.h"
 
 #define LIST_MAX 64u /* items that a list gets */
@@ -63,7 +64,7 @@ static uint64_t s_raw (feed_t *self, unsigned size)
 
 static uint64_t s_known (const uint64_t *pool, size_t count, uint64_t choice)
 {
-    size_t held = count < FEED_NUMBERS ? count : FEED_NUMBERS;
+    size_t held = MIN_OF (count, FEED_NUMBERS);
     return held ? pool[choice % held] : choice;
 }
 
@@ -120,7 +121,7 @@ static bytes_t s_raw_run (feed_t *self, uint64_t min, uint64_t max)
 
 static bytes_t s_known_run (feed_t *self, const bytes_t *pool, size_t count)
 {
-    size_t held = count < FEED_RUNS ? count : FEED_RUNS;
+    size_t held = MIN_OF (count, FEED_RUNS);
     if (held == 0)
         return (bytes_t){0};
     const bytes_t *run = &pool[feed_byte (self) % held];

@@ -11,6 +11,7 @@
 #include "core/hash.h"
 #include "core/key/object.h"
 #include "messages/limits.h"
+#include "messages/minmax.h"
 #include "store/bdb/trees/packed.h"
 #include "store/record.h"
 
@@ -113,7 +114,7 @@ static void s_states (bytes_t input)
     size_t cut = (size_t) (input.data[0] << 8 | input.data[1]) % (input.size - 1);
     object_t a;
     object_t b;
-    bytes_t first = bytes_view (input.data + 2, cut < input.size - 2 ? cut : input.size - 2);
+    bytes_t first = bytes_view (input.data + 2, MIN_OF (cut, input.size - 2));
     if (object_decode (first, &a) != 0)
         return;
     s_encoded (&a);

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "messages/request.h"
 #include "tools/gateways/redis/commands/ranking.h"
 #include "tools/gateways/redis/jobs/resp_parser.h"
@@ -30,7 +31,7 @@ static parsed_t s_parse (bytes_t input, size_t piece)
     resp_parser_init (&parser);
     for (size_t at = 0; at < input.size && !parser.error;) {
         words_t words;
-        size_t size = input.size - at < piece ? input.size - at : piece;
+        size_t size = MIN_OF (input.size - at, piece);
         at += resp_parser_feed (&parser, bytes_view (input.data + at, size), &words);
         assert (parser.words.capacity <= 8 * at + 4096);
         if (words.count == 0)

@@ -3,6 +3,7 @@
 
 #include "core/ring.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 static member_t s_member (feed_t *feed, size_t node)
 {
@@ -55,7 +56,7 @@ void rings_fill (feed_t *feed, const settings_t *settings, size_t members, bool 
         if (wild && feed_byte (feed) % 8 == 0)
             member->state = feed_byte (feed) % (MEMBER_REMOVED + 1);
     }
-    uint32_t filled = settings->n < members ? settings->n : (uint32_t) members;
+    uint32_t filled = (uint32_t) MIN_OF (settings->n, members);
     snapshot->slots.items = memory_new (settings->partitions * filled, sizeof (slot_t));
     for (uint32_t p = 0; p < settings->partitions; p++)
         for (uint32_t s = 0; s < filled; s++)

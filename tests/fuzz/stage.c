@@ -9,6 +9,7 @@
 #include "core/ring.h"
 #include "feed.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "messages/request.h"
 #include "messages/skim.h"
 #include "rings.h"
@@ -340,7 +341,7 @@ static void s_tick (stage_t *self)
         wait_us = 40000000;
     if (wait_us == 0 && self->wake_us != UINT64_MAX && self->wake_us > self->now_us)
         wait_us = self->wake_us - self->now_us;
-    self->now_us += wait_us < 60000000 ? wait_us : 60000000;
+    self->now_us += MIN_OF (wait_us, 60000000);
     self->wall_ms += choice == 247 ? (uint64_t) -3600000 : wait_us / 1000;
     self->feed.clock_ms = self->now_us / 1000;
     s_step (self, (event_t){.kind = EVENT_TICK});
@@ -406,7 +407,7 @@ static void s_run (stage_t *self)
         s_step (self, (event_t){.kind = EVENT_DRAINED});
         if (self->mail_count > 0)
             continue;
-        uint64_t wake_us = self->wake_us < end_us ? self->wake_us : end_us;
+        uint64_t wake_us = MIN_OF (self->wake_us, end_us);
         self->now_us = wake_us > self->now_us ? wake_us : self->now_us + 1000;
         self->feed.clock_ms = self->now_us / 1000;
         s_step (self, (event_t){.kind = EVENT_TICK});
@@ -560,7 +561,7 @@ static void s_end (stage_t *self)
         s_must (self->wake_us != UINT64_MAX || self->role->id != ROLE_COORDINATOR,
                 "it owes an answer and sleeps for ever");
         if (self->wake_us > self->now_us)
-            self->now_us = self->wake_us < end_us ? self->wake_us : end_us;
+            self->now_us = MIN_OF (self->wake_us, end_us);
         self->now_us++;
         s_step (self, (event_t){.kind = EVENT_TICK});
         if (!self->halted)

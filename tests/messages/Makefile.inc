@@ -13,6 +13,7 @@ unit_tests += %D%/unit
 	%D%/test_escape.c \
 	%D%/test_formats.c \
 	%D%/test_message.c \
+	%D%/test_minmax.c \
 	%D%/test_number.c \
 	%D%/test_patch.c \
 	%D%/test_request.c \

@@ -13,6 +13,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "messages/minmax.h"
+
 #define JOBS_MAX_COUNT 256
 #define OVERLOAD_EVERY 50u
 #define OVERLOAD_OFFSET 500000000u /* Those seeds lie so far behind the others. */
@@ -43,7 +45,7 @@ static size_t s_count_cores (void)
 {
     cpu_set_t cores;
     int count = sched_getaffinity (0, sizeof cores, &cores) == 0 ? CPU_COUNT (&cores) : 1;
-    return count < JOBS_MAX_COUNT ? (size_t) count : JOBS_MAX_COUNT;
+    return (size_t) MIN_OF (count, JOBS_MAX_COUNT);
 }
 
 static job_t *s_find (search_t *self, pid_t pid)

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "messages/minmax.h"
 #include "messages/pack.h"
 #include "store/record.h"
 
@@ -23,7 +24,7 @@ static inline bytes_t session_text (uint8_t *data, size_t size, uint64_t seed)
                                      "user=ann", "stock=40", "lang=en;", "theme=da"};
     for (size_t at = 0; at < size; at += 8) {
         seed = seed * UINT64_C (6364136223846793005) + 1;
-        memcpy (data + at, words[seed >> 61], size - at < 8 ? size - at : 8);
+        memcpy (data + at, words[seed >> 61], MIN_OF (size - at, 8));
         data[at] = (uint8_t) ('a' + (seed >> 57 & 15));
     }
     return bytes_view (data, size);

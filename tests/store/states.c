@@ -4,10 +4,10 @@
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "actors/replica/records.h"
 #include "core/key/key_expiry.h"
+#include "messages/minmax.h"
 #include "session.h"
 
 constexpr size_t SIBLINGS_MAX = 400;
@@ -56,7 +56,7 @@ static bytes_t s_value (rng_t *rng)
     size_t index = rng_below (rng, 1 + rng_below (rng, 8)); /* mostly a small one */
     size_t limit = rng_below (rng, 500) == 0 ? 2u << 20 : limits[index];
     size_t size = rng_below (rng, 2) ? limit + 8 - rng_below (rng, 160)
-                                     : rng_below (rng, 2 * MIN (limit, 1u << 20));
+                                     : rng_below (rng, 2 * MIN_OF (limit, 1u << 20));
     return s_bytes (rng, size, rng_below (rng, 4) == 0);
 }
 
@@ -92,7 +92,7 @@ static void s_edit (draft_t *self)
     bytes_t value = s_remove (self, (bytes_t){0}, false);
     size_t max = rng_below (self->rng, 4) == 0 ? 3000 : 40;
     size_t at = rng_below (self->rng, value.size + 1);
-    size_t behind = at + rng_below (self->rng, MIN (max, value.size - at) + 1);
+    size_t behind = at + rng_below (self->rng, MIN_OF (max, value.size - at) + 1);
     bytes_t piece = s_bytes (self->rng, rng_below (self->rng, max), rng_below (self->rng, 8) == 0);
     buffer_append (&self->edited, value.data, value.size);
     self->edited.size = at;

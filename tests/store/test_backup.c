@@ -5,6 +5,7 @@
 #include <stdatomic.h>
 #include <sys/stat.h>
 
+#include "messages/minmax.h"
 #include "store/bdb/upkeep/backup.h"
 #include "store/salvage/verify.h"
 
@@ -66,7 +67,7 @@ static bool s_see (void *argument, bytes_t key, bytes_t value)
                seen->count);
     seen->before = round;
     seen->min = seen->count == 0 || round < seen->min ? round : seen->min;
-    seen->max = round > seen->max ? round : seen->max;
+    seen->max = MAX_OF (round, seen->max);
     seen->count++;
     return true;
 }

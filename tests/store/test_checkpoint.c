@@ -11,6 +11,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "messages/minmax.h"
 #include "store/bdb/log/checkpoint.h"
 #include "store/steady_clock.h"
 
@@ -31,7 +32,7 @@ static bool s_is_named (int file, const char *part)
     char link[64], path[FOLDER_PATH_BYTES * 2];
     snprintf (link, sizeof link, "/proc/self/fd/%d", file);
     ssize_t size = readlink (link, path, sizeof path - 1);
-    path[size > 0 ? size : 0] = '\0';
+    path[MAX_OF (size, 0)] = '\0';
     return strstr (path, part) != NULL;
 }
 
@@ -355,7 +356,7 @@ static int s_disk_log_flush (DB_ENV *env, const DB_LSN *until)
 {
     (void) env, (void) until;
     uint64_t took_ms = s_disk.flush_ms + s_disk.pages * s_disk.page_ms;
-    s_disk.longest_ms = took_ms > s_disk.longest_ms ? took_ms : s_disk.longest_ms;
+    s_disk.longest_ms = MAX_OF (took_ms, s_disk.longest_ms);
     s_disk.pages = 0;
     s_paused_ms += took_ms;
     return 0;

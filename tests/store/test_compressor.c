@@ -6,6 +6,7 @@
 #include <criterion/criterion.h>
 #include <malloc.h>
 
+#include "messages/minmax.h"
 #include "store/bdb/trees/compressor.h"
 
 /* The offsets of an entry's fields, as disk-format.md has them. */
@@ -242,7 +243,7 @@ static size_t s_frame (uint8_t *data, uint32_t size)
     for (int i = 0; i < 4; i++)
         *at++ = (uint8_t) (size >> 8 * i);
     for (uint32_t block; size > 0; size -= block) {
-        block = size < BLOCK_BYTES ? size : BLOCK_BYTES;
+        block = MIN_OF (size, BLOCK_BYTES);
         uint32_t head = block << 3 | 1u << 1 | (block == size); /* a run, and whether it is last */
         for (int i = 0; i < 3; i++)
             *at++ = (uint8_t) (head >> 8 * i);

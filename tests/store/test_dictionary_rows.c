@@ -4,9 +4,9 @@
 #include "session.h"
 
 #include <inttypes.h>
-#include <sys/param.h>
 
 #include "core/hash.h"
+#include "messages/minmax.h"
 #include "store/bdb/io/overlay.h"
 #include "store/bdb/pages/page.h"
 #include "store/bdb/trees/dictionary_rows.h"
@@ -60,7 +60,7 @@ static bytes_t s_record (unsigned number)
 {
     static const size_t sizes[50] = {4000, 12000, 20000};
     static uint8_t text[20000];
-    bytes_t value = session_text (text, MAX (sizes[number % 50], 400), number);
+    bytes_t value = session_text (text, MAX_OF (sizes[number % 50], 400), number);
     for (size_t edit = 1; edit <= s_edits[number]; edit++)
         session_text (text + edit * 300 % (value.size - 300), 300, edit);
     session_record (value, s_edits[number], &s_buffer);
@@ -160,7 +160,7 @@ static bool s_visit (void *argument, bytes_t key, bytes_t value)
     unsigned number;
     memcpy (&number, key.data + RECORD_KEY_PREFIX_BYTES, sizeof number);
     bytes_t wanted = s_record (number);
-    wanted.size = scan->prefix > 0 ? MIN (wanted.size, scan->prefix) : wanted.size;
+    wanted.size = scan->prefix > 0 ? MIN_OF (wanted.size, scan->prefix) : wanted.size;
     scan->count += bytes_equal (value, wanted);
     return true;
 }

@@ -8,6 +8,7 @@
 #include <semaphore.h>
 #include <sys/syscall.h>
 
+#include "messages/minmax.h"
 #include "store/bdb/bdb.h"
 
 constexpr uint64_t VALUE_BYTES_MAX = 3 << 20;
@@ -108,7 +109,7 @@ static int s_commit_and_die (int count, bool flushes)
     pid_t child = fork ();
     if (child == 0) {
         s_commit (bdb_rig_open (s_folder), 0, count, flushes);
-        _exit (s_direct_writes < 255 ? (int) s_direct_writes : 255);
+        _exit ((int) MIN_OF (s_direct_writes, 255));
     }
     int status;
     cr_assert_eq (waitpid (child, &status, 0), child);

@@ -4,6 +4,7 @@
 
 #include "bdb_rig.h"
 #include "session.h"
+#include "messages/minmax.h"
 #include "store/bdb/log/log_files.h"
 #include "store/bdb/pages/page.h"
 
@@ -98,7 +99,7 @@ static unsigned s_count (const char *folder, const char *name, size_t from)
     size_t size;
     unsigned count = 0;
     uint8_t *data = folder_read (folder, name, &size);
-    for (uint8_t *at = data + (from < size ? from : size);
+    for (uint8_t *at = data + MIN_OF (from, size);
          (at = memmem (at, size - (size_t) (at - data), SECRET, strlen (SECRET))); at++)
         count++;
     free (data);

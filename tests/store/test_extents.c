@@ -2,9 +2,8 @@
  *  salvages and kills have such records too. */
 #include "bdb_rig.h"
 
-#include <sys/param.h>
-
 #include "core/rng.h"
+#include "messages/minmax.h"
 #include "store/bdb/trees/extents.h"
 #include "store/salvage/verify.h"
 
@@ -67,7 +66,7 @@ static void s_splice (size_t number, size_t at, size_t cut, size_t fresh)
 {
     uint8_t *data = s_model[number].data + RECORD_HEADER_BYTES + at;
     size_t rest = s_model[number].size - at;
-    cut = MIN (cut, rest);
+    cut = MIN_OF (cut, rest);
     memmove (data + fresh, data + cut, rest - cut);
     for (size_t i = 0; i < fresh; i++)
         data[i] = (uint8_t) rng_next (&s_rng);
@@ -106,7 +105,7 @@ static bool s_visit (void *prefix, bytes_t key, bytes_t value)
     cr_assert_lt (key.data[0], KEYS);
     bytes_t wanted = s_record (key.data[0]);
     if (*(size_t *) prefix > 0)
-        wanted.size = MIN (wanted.size, *(size_t *) prefix);
+        wanted.size = MIN_OF (wanted.size, *(size_t *) prefix);
     cr_assert (bytes_equal (value, wanted));
     return true;
 }

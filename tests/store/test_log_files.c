@@ -1,6 +1,7 @@
 /*  test_log_files.c - log rotation never blocks the replica, and old logs are removed in steps. */
 #include "bdb_rig.h"
 #include "kernel.h"
+#include "messages/minmax.h"
 
 #include <dirent.h>
 #include <pthread.h>
@@ -41,7 +42,7 @@ static int s_truncate (int file, off_t bytes)
     struct stat status;
     if (fstat (file, &status) == 0 && status.st_size > bytes) {
         size_t piece = (size_t) (status.st_size - bytes);
-        s_largest = piece > s_largest ? piece : s_largest;
+        s_largest = MAX_OF (piece, s_largest);
         s_pieces += status.st_nlink == 0; /* A crash must leave no short file. */
     }
     return (int) syscall (SYS_ftruncate, file, bytes);

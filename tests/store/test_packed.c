@@ -5,10 +5,10 @@
 #include "session.h"
 
 #include <sys/mman.h>
-#include <sys/param.h>
 #include <sys/syscall.h>
 
 #include "core/rng.h"
+#include "messages/minmax.h"
 #include "store/bdb/trees/packed.h"
 #include "store/salvage/verify.h"
 
@@ -132,7 +132,7 @@ static bytes_t s_spoil (bytes_t bytes, uint8_t *cliff)
     size_t size = s_below (4) > 0 ? bytes.size : 1 + s_below (bytes.size);
     uint8_t *data = memcpy (cliff - size, bytes.data, size);
     for (size_t i = s_below (4); i > 0; i--)
-        data[s_below (MIN (size, 200))] =
+        data[s_below (MIN_OF (size, 200))] =
             (uint8_t) (s_below (2) ? 0xc1 + s_below (36) : s_below (256));
     return bytes_view (data, size);
 }
@@ -201,7 +201,7 @@ static bool s_visit (void *prefix, bytes_t key, bytes_t value)
 {
     bytes_t wanted = s_record (key.data[0]);
     if (*(size_t *) prefix > 0)
-        wanted.size = MIN (wanted.size, *(size_t *) prefix);
+        wanted.size = MIN_OF (wanted.size, *(size_t *) prefix);
     cr_assert (bytes_equal (value, wanted));
     return true;
 }

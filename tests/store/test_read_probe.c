@@ -12,6 +12,7 @@
 #include "kernel.h"
 #include "core/hash.h"
 #include "core/rng.h"
+#include "messages/minmax.h"
 #include "store/bdb/pages/page.h"
 #include "store/bdb/io/readers.h"
 #include "store/record.h"
@@ -462,7 +463,7 @@ static bool s_visit (void *argument, bytes_t key, bytes_t value)
     scanned_t *scanned = argument;
     bytes_t wanted = s_value ((uint32_t) bytes_read_number (key.data + 8, 4));
     cr_assert_geq (bytes_compare (key, bytes_view (scanned->next, scanned->size)), 0);
-    cr_assert (bytes_begin (wanted, value) && value.size == (wanted.size < 32 ? wanted.size : 32));
+    cr_assert (bytes_begin (wanted, value) && value.size == MIN_OF (wanted.size, 32));
     memcpy (scanned->next, key.data, key.size);
     scanned->size = sizeof scanned->next;
     scanned->count++;

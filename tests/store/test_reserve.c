@@ -10,6 +10,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "messages/minmax.h"
 #include "store/bdb/upkeep/reserve.h"
 
 constexpr uint64_t MB = 1 << 20;
@@ -176,7 +177,7 @@ Test (reserve, a_disk_is_filled_and_the_store_goes_on, .timeout = 120)
             put += more;
             cr_assert_eq (store_checkpoint (store, true, &done), STORE_OK, "%zu: %s", sizes[i],
                           store_error (store));
-            min = s_free (folder) < min ? s_free (folder) : min;
+            min = MIN_OF (s_free (folder), min);
         }
         printf ("values of %zu: %llu MB were put, %llu MB free at least\n", sizes[i],
                 (unsigned long long) (put / MB), (unsigned long long) (min / MB));

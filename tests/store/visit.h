@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "messages/minmax.h"
 #include "store/record.h"
 
 typedef enum {
@@ -25,7 +26,7 @@ static inline void visit_fill (uint8_t *data, size_t size, uint64_t seed)
     uint64_t word = seed * UINT64_C (0x9e3779b97f4a7c15) + 1;
     for (size_t at = 0; at < size; at += sizeof word) {
         word = (word ^ word >> 29) * UINT64_C (0xbf58476d1ce4e5b9) + 1;
-        memcpy (data + at, &word, size - at < sizeof word ? size - at : sizeof word);
+        memcpy (data + at, &word, MIN_OF (size - at, sizeof word));
     }
 }
 

@@ -3,9 +3,9 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "region_report.h"
 #include "tools/common/print.h"
 
@@ -68,7 +68,9 @@ void broadcast_start (broadcast_t *self, const char *op, uint32_t wait_ms)
         answer_move (&member->previous_answer, &member->contact.answer);
         member->answered = false;
         if (!member->skipped)
-            callee_ask (member, op, member->reachable ? wait_ms : MIN (wait_ms, BROADCAST_DOWN_MS),
+            callee_ask (member, op,
+                        member->reachable ? wait_ms
+                                          : (uint32_t) MIN_OF (wait_ms, BROADCAST_DOWN_MS),
                         detours ? ROUTE_DETOUR_FIRST : ROUTE_DIRECT);
     }
 }
@@ -124,7 +126,7 @@ static replies_t s_call (broadcast_t self, const status_reply_t *view, const cha
                          uint32_t wait_ms)
 {
     broadcast_update (&self, view, false);
-    broadcast_run (&self, op, MIN ((uint32_t) self.options->timeout_ms, wait_ms));
+    broadcast_run (&self, op, MIN_OF ((uint32_t) self.options->timeout_ms, wait_ms));
     replies_t replies = {0};
     for (size_t i = 0; i < self.count; i++)
         if (self.members[i]->answered)

@@ -18,6 +18,7 @@
 #include "command.h"
 #include "line_editor.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "shell_line.h"
 #include "store/thread_limit.h"
 #include "tools/common/print.h"
@@ -102,7 +103,7 @@ static command_exit_t s_quit (const char *line, command_exit_t result)
     if (!*rest || *rest == '#')
         return result;
     command_say ("quit and exit take no argument; exiting anyway");
-    return result > COMMAND_USAGE ? result : COMMAND_USAGE;
+    return MAX_OF (result, COMMAND_USAGE);
 }
 
 /*  Refuses `delete a # note` and `delete a; get b`, which would delete three keys. A command
@@ -251,7 +252,7 @@ static command_exit_t s_run_file (void)
             break;
         }
         command_exit_t result = s_run_numbered (text, line.size - 1 - mark, number);
-        worst = result > worst ? result : worst;
+        worst = MAX_OF (result, worst);
     }
     if (line.overflowed)
         command_say ("line %zu is longer than the limit of %" PRIu64

@@ -9,6 +9,7 @@
 #include "messages/codec.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "messages/utf8.h"
 
 constexpr uint64_t ESCAPE_BYTES = 4; /* \xNN */
@@ -94,7 +95,7 @@ bytes_t key_read_prefix (const char *text)
     size_t common = 0;
     while (common < read.size && read.data[common] == (uint8_t) text[common])
         common++;
-    read.size = common < LIMIT_KEY_BYTES ? common : LIMIT_KEY_BYTES;
+    read.size = MIN_OF (common, LIMIT_KEY_BYTES);
     return read;
 }
 

@@ -13,6 +13,7 @@
 #include "local_secret.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "messages/secret_text.h"
 #include "tools/common/print.h"
 
@@ -114,7 +115,7 @@ static const option_t *s_guess (const command_t *command, const char *word)
         for (const option_t *row = tables[i]; row && row->name; row++) {
             size_t slips = s_slips (typed, row->name + 2);
             meant = slips < min ? row : meant;
-            min = slips < min ? slips : min;
+            min = MIN_OF (slips, min);
         }
     free (typed);
     return meant;

@@ -2,10 +2,10 @@
 #include "readiness.h"
 
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "node_view.h"
 #include "region_report.h"
+#include "messages/minmax.h"
 
 /* It outlasts the default time-out, so one late reply is not enough. */
 constexpr uint64_t PATIENCE_MS = 4'000;
@@ -55,10 +55,10 @@ static bool s_has_quorum (const readiness_t *self, const status_reply_t *status,
                       s_count (status, region, s_is_listed, BY_MACHINE) >= n;
     node_view_by_t by = by_machine ? BY_MACHINE : BY_UNIT;
     bool starved = s_count (status, NULL, s_is_starved, BY_MEMBER) > 0;
-    r = MAX (self->options->r ? self->options->r : r, self->needs_majority ? (n + 1) / 2 : 1);
-    w = MAX (self->options->w ? self->options->w : w, self->needs_majority ? n / 2 + 1 : 1);
+    r = MAX_OF (self->options->r ? self->options->r : r, self->needs_majority ? (n + 1) / 2 : 1);
+    w = MAX_OF (self->options->w ? self->options->w : w, self->needs_majority ? n / 2 + 1 : 1);
     /* Without fallbacks, those members must also own a partition together. */
-    if ((self->needs_majority || self->options->strict) && MIN (r, w) >= status->r && !starved &&
+    if ((self->needs_majority || self->options->strict) && MIN_OF (r, w) >= status->r && !starved &&
         status->unreadable == status->partitions)
         return false;
     return s_count (status, region, s_reads, by) >= r ||

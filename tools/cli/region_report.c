@@ -3,9 +3,9 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/print.h"
 #include "node_view.h"
 
@@ -80,7 +80,7 @@ static unsigned s_max_replicas (const status_reply_t *status, const region_statu
     for (size_t i = 0; i < status->members.count && staying > 0; i++)
         staying -= bytes_equal (status->members.items[i].region, region->name) &&
                    bytes_equal (status->members.items[i].state, bytes_text ("leaving"));
-    return staying < LIMIT_REGION_REPLICAS ? (unsigned) staying : LIMIT_REGION_REPLICAS;
+    return (unsigned) MIN_OF (staying, LIMIT_REGION_REPLICAS);
 }
 
 /*  Whether `cartwheel replicas` would accept that number for the region. */
@@ -154,7 +154,7 @@ static region_row_t s_merge (const status_reply_t *view, const region_status_t *
         const answer_t *reply = replies_find (replies, member->name);
         const region_status_t *its =
             reply ? region_report_find (&reply->status, region->name) : NULL;
-        row.region.lag = MAX (row.region.lag, its ? its->lag : 0);
+        row.region.lag = MAX_OF (row.region.lag, its ? its->lag : 0);
         row.lag_known &= its ? its->n > 0 || row.region.n == 0
                              : bytes_equal (member->region, region->name) || region->replicas == 0;
     }

@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
+#include "messages/minmax.h"
 #include "messages/utf8.h"
 
 #define ONES (UINT64_MAX / 0xff)       /* a word with 1 in each byte */
@@ -316,7 +316,7 @@ void json_text_quote (buffer_t *to, bytes_t text)
     for (size_t i = 0; i < text.size && !to->overflowed;) {
         char chunk[CHUNK_BYTES * sizeof "\\u0000"], *end = chunk;
 #pragma GCC unroll 4
-        for (size_t limit = MIN (text.size, i + CHUNK_BYTES); i < limit; i++) {
+        for (size_t limit = MIN_OF (text.size, i + CHUNK_BYTES); i < limit; i++) {
             uint8_t byte = text.data[i], letter = s_letters[byte];
             end[0] = (char) (letter ? '\\' : byte);
             end[1] = (char) letter;

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "client/clock.h"
+#include "messages/minmax.h"
 #include "print.h"
 
 constexpr uint64_t PROGRESS_BAR_TERMINAL_US = 100'000;
@@ -40,7 +41,7 @@ void progress_bar_show (progress_bar_t *self, size_t done)
     double seconds = (double) (now_us - self->began_us) / 1e6;
     double rate = seconds > 0 ? (double) done / seconds : 0;
     if (self->terminal && self->total)
-        s_show_bar (self, done < self->total ? done : self->total, rate);
+        s_show_bar (self, MIN_OF (done, self->total), rate);
     else if (self->terminal)
         fprintf (stderr, "\r%s %zu, %.0f/s   ", self->title, done, rate);
     else if (self->total)

@@ -8,6 +8,7 @@
 #include <time.h>
 
 #include "print.h"
+#include "messages/minmax.h"
 
 constexpr int64_t DAY_S = 86'400;
 #define NUMBER_MAX 1000000000ul
@@ -101,7 +102,7 @@ static bool s_parse_age (const char *text, unsigned options, uint64_t now_ms, ui
         uint64_t unit_ms = 1000 * s_read_unit (&text);
         if (unit_ms == 0 || number > NUMBER_MAX)
             return false;
-        *time_ms -= number * unit_ms < *time_ms ? number * unit_ms : *time_ms;
+        *time_ms -= MIN_OF (number * unit_ms, *time_ms);
         if (s_read_word (&text, "ago") || (!*text && (options & TIMESTAMP_SHORT)))
             return !*text;
     }

@@ -11,6 +11,7 @@
 #include "actors/runtime/config/config_table.h"
 #include "actors/runtime/config/zpl.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "store/bdb/log/control_file.h"
 #include "store/folder.h"
 
@@ -184,7 +185,7 @@ static counter_span_t s_find (bytes_t text, const char *name, char value[CONFIG_
         if (!inside)
             continue;
         span.section = true;
-        span.begin = span.end = zpl.at < text.size ? zpl.at : text.size;
+        span.begin = span.end = MIN_OF (zpl.at, text.size);
         if (line.level == 0 || strcmp (line.name, name + slash + 1) != 0)
             continue;
         const uint8_t *newline = memrchr (text.data, '\n', span.end - 1);

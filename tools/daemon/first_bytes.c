@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include "actors/runtime/net/input_hooks.h"
+#include "messages/minmax.h"
 #include "input_budget.h"
 #include "stray_log.h"
 #include "zmtp_scanner.h"
@@ -17,7 +18,7 @@ static atomic_uchar s_missing[INPUT_BUDGET_DESCRIPTORS_COUNT];
 static void s_expect (int file, ssize_t bytes)
 {
     if ((unsigned) file < INPUT_BUDGET_DESCRIPTORS_COUNT)
-        s_missing[file] = (unsigned char) (bytes > 0 ? bytes : 0);
+        s_missing[file] = (unsigned char) MAX_OF (bytes, 0);
 }
 
 void first_bytes_accept (int file)

@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 #include <unistd.h>
 
 #include "actors/gossip/join/identity.h"
@@ -16,6 +15,7 @@
 #include "tools/common/archive.h"
 #include "core/key/object.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/atomic_file.h"
 #include "shard_folders.h"
 #include "store/folder.h"
@@ -261,7 +261,7 @@ static bool s_date_record (void *argument, bytes_t key, bytes_t value)
     for (size_t i = 0; i < object.siblings.count; i++) {
         uint64_t written_ms = object.siblings.items[i].hlc >> 16;
         if (written_ms < dating->until_ms)
-            dating->newest_ms = MAX (dating->newest_ms, written_ms);
+            dating->newest_ms = MAX_OF (dating->newest_ms, written_ms);
     }
     object_clear (&object);
     return true;
@@ -282,9 +282,9 @@ static uint64_t s_date (const export_t *self)
         dating_t dating = {.until_ms = since_ms > 0 ? since_ms : UINT64_MAX};
         store_scan (part->store, STORE_DATA, none, none, 0, s_date_record, &dating);
         store_scan (part->store, STORE_HINTS, none, none, 0, s_date_record, &dating);
-        newest_ms = MAX (newest_ms, dating.newest_ms > 0 ? dating.newest_ms : since_ms);
+        newest_ms = MAX_OF (newest_ms, dating.newest_ms > 0 ? dating.newest_ms : since_ms);
     }
-    return newest_ms > 0 ? MIN (newest_ms, now_ms) : now_ms;
+    return newest_ms > 0 ? MIN_OF (newest_ms, now_ms) : now_ms;
 }
 
 /* ---- the folder and the file ---- */

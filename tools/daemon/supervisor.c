@@ -14,6 +14,7 @@
 #include "actors/runtime/system/systemd.h"
 #include "core/ring.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "store/folder.h"
 #include "tools/cli/interrupt.h"
 #include "greeting.h"
@@ -113,7 +114,7 @@ static void s_fail (supervisor_t *self, unsigned i, int status)
     }
     bool steady = self->now_us - shard->started_us >= STEADY_US;
     shard->pause_us = steady || shard->pause_us == 0 ? PAUSE_MIN_US : 2 * shard->pause_us;
-    shard->pause_us = shard->pause_us < PAUSE_MAX_US ? shard->pause_us : PAUSE_MAX_US;
+    shard->pause_us = MIN_OF (shard->pause_us, PAUSE_MAX_US);
     shard->due_us = self->now_us + shard->pause_us;
     shard->tried = true;
     /* The reason may speak of "this node" and its "data folder", which are the shard's alone. */

@@ -1,6 +1,8 @@
 /*  zmtp_scanner.c - see zmtp_scanner.h. */
 #include "zmtp_scanner.h"
 
+#include "messages/minmax.h"
+
 enum { FLAG_MORE = 1, FLAG_LONG = 2, FLAG_COMMAND = 4 };
 enum { CURVE_MORE = 1, CURVE_COMMAND = 2 };
 enum { AT_SIGNATURE = 0, AT_SIGNATURE_END = 9, AT_VERSION = 10, AT_MECHANISM = 12 };
@@ -24,7 +26,7 @@ static bool s_greet (zmtp_scanner_t *self, uint8_t byte)
 
 static zmtp_event_t s_skip_body (zmtp_scanner_t *self, const uint8_t **at_p, const uint8_t *end)
 {
-    size_t size = (size_t) (end - *at_p) < self->left ? (size_t) (end - *at_p) : self->left;
+    size_t size = MIN_OF ((size_t) (end - *at_p), self->left);
     if (size > 0 && self->left == self->frame.size)
         self->frame.name_size = **at_p;
     *at_p += size;

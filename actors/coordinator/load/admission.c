@@ -1,6 +1,8 @@
 /*  admission.c - see admission.h. */
 #include "admission.h"
 
+#include "messages/minmax.h"
+
 constexpr uint64_t INTERVAL_US = 100'000;
 constexpr uint64_t OVERLOAD_US = 1'000'000;
 #define RISE_SHARE 8u    /* it rises by an eighth */
@@ -23,11 +25,11 @@ static uint64_t s_next (const admission_t *self)
 {
     if (self->min_us == UINT64_MAX || self->min_us <= ADMISSION_TARGET_US) {
         uint64_t more = self->limit + self->limit / RISE_SHARE + 1;
-        return more < self->max ? more : self->max;
+        return MIN_OF (more, self->max);
     }
     uint64_t fitting = self->peak * ADMISSION_TARGET_US / self->min_us;
-    uint64_t min = ADMISSION_MIN < self->max ? ADMISSION_MIN : self->max;
-    return fitting > min ? fitting : min;
+    uint64_t min = MIN_OF (ADMISSION_MIN, self->max);
+    return MAX_OF (fitting, min);
 }
 
 uint64_t admission_limit (const admission_t *self, uint64_t now_us)

@@ -3,6 +3,8 @@
  */
 #include "hedge.h"
 
+#include "messages/minmax.h"
+
 constexpr uint64_t MIN_US = 4'000;
 constexpr uint64_t MAX_US = 200'000;
 #define SCALE 256u
@@ -15,13 +17,13 @@ uint64_t hedge_begin (hedge_t *self)
 {
     self->owed -= self->owed > 0;
     uint64_t usual_us = self->percentile / SCALE;
-    return usual_us < MIN_US ? MIN_US : usual_us;
+    return MAX_OF (usual_us, MIN_US);
 }
 
 uint64_t hedge_begin_within (hedge_t *self, uint64_t timeout_us)
 {
     uint64_t delay_us = hedge_begin (self), max_us = timeout_us / TIMEOUT_SHARE;
-    return delay_us < max_us ? delay_us : max_us;
+    return MIN_OF (delay_us, max_us);
 }
 
 void hedge_note (hedge_t *self, uint64_t took_us)

@@ -2,6 +2,7 @@
 #include "memory_budget.h"
 
 #include "core/memory_share.h"
+#include "messages/minmax.h"
 
 #define USUAL_SHARE 8u                  /* each new size counts for an eighth of the average */
 #define USUAL_MAX (1u << 20)            /* larger states say nothing about the next one */
@@ -22,7 +23,7 @@ static uint64_t s_expected (const coordinator_t *self, const operation_t *operat
     case OP_GET: return self->rule.r * self->usual_bytes;
     case OP_INSPECT: return self->rule.n * self->usual_bytes;
     case OP_PUT: case OP_DELETE: case OP_ADD:
-        return self->usual_bytes > value ? self->usual_bytes : value;
+        return MAX_OF (self->usual_bytes, value);
     case OP_KEYS: return self->rule.r * PAGE_BYTES;
     default: return 0;
     }
@@ -42,7 +43,7 @@ bool memory_budget_admit (const coordinator_t *self, operation_t *operation, con
 /*  Charges the larger of what the operation holds and what it is expected to hold. */
 static void s_charge (coordinator_t *self, operation_t *operation)
 {
-    uint64_t bytes = operation->kept > operation->expected ? operation->kept : operation->expected;
+    uint64_t bytes = MAX_OF (operation->kept, operation->expected);
     bool oversized = operation->kept > s_oversized_bytes (self);
     self->oversized_count += oversized;
     self->oversized_count -= operation->oversized;
@@ -60,8 +61,8 @@ void memory_budget_open (coordinator_t *self, operation_t *operation)
 
 bool memory_budget_request (coordinator_t *self, operation_t *operation, uint64_t bytes)
 {
-    operation->key_bytes = bytes > operation->key_bytes ? bytes : operation->key_bytes;
-    uint64_t usual = bytes < USUAL_MAX ? bytes : USUAL_MAX;
+    operation->key_bytes = MAX_OF (bytes, operation->key_bytes);
+    uint64_t usual = MIN_OF (bytes, USUAL_MAX);
     self->usual_bytes += (usual + USUAL_SHARE - 1) / USUAL_SHARE;
     self->usual_bytes -= self->usual_bytes / USUAL_SHARE;
     uint64_t kept = operation->kept + bytes;

@@ -2,6 +2,7 @@
 #include "overload.h"
 
 #include "core/hash.h"
+#include "messages/minmax.h"
 #include "pings.h"
 
 #define BUSY_COUNT 16u /* With fewer small requests in progress, none is refused, ... */
@@ -90,7 +91,7 @@ static uint64_t s_wait_us (const overload_t *self, size_t unanswered, bool write
         return by_count_us;
     uint64_t by_bytes_us =
         self->bytes * self->busy_us / (1 + self->replied_bytes + self->bytes / unanswered);
-    return by_bytes_us > by_count_us ? by_bytes_us : by_count_us;
+    return MAX_OF (by_bytes_us, by_count_us);
 }
 
 static bool s_needs_flush (op_t op)
@@ -167,7 +168,7 @@ static bool s_detect_queue (coordinator_t *self, op_t op, const request_t *reque
     const shares_t *shares =
         heavy || overload_lasts (overload, self->now_us) ? &s_lasts : &s_begins;
     uint64_t delay_us = shares->delay * percent_us;
-    delay_us = delay_us > shares->delay_min_us ? delay_us : shares->delay_min_us;
+    delay_us = MAX_OF (delay_us, shares->delay_min_us);
     uint64_t owner = s_find_queue (self, op, request, delay_us);
     if (owner != 0)
         s_note_cause (overload, pings_blame (self, owner, s_needs_flush (op)), self->now_us);
@@ -196,7 +197,7 @@ bool overload_shed (coordinator_t *self, op_t op, const request_t *request, cons
     uint64_t timeout_us =
         1000 *
         (uint64_t) (HAS (request, request, timeout) ? request->timeout : self->settings.timeout_ms);
-    uint64_t percent_us = (timeout_us > TIMEOUT_MIN_US ? timeout_us : TIMEOUT_MIN_US) / 100;
+    uint64_t percent_us = MAX_OF (timeout_us, TIMEOUT_MIN_US) / 100;
     bool tight =
         overload_lasts (overload, self->now_us) && self->now_us < overload->wait_limit_until_us;
     const shares_t *waits = tight ? &s_lasts : &s_begins;

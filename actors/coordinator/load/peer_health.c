@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t MAX_US = 2'000'000;
 #define MISSES_MAX 3u
@@ -183,7 +184,7 @@ static uint64_t s_queued_us (const peer_health_t *self, uint64_t node, uint64_t 
     if (peer == NULL || now_us >= peer->pings.sent_us + PEER_HEALTH_PING_US)
         return unknown_us;
     const pings_t *pings = &peer->pings;
-    return pings->waited_us > pings->delay_us ? pings->waited_us : pings->delay_us;
+    return MAX_OF (pings->waited_us, pings->delay_us);
 }
 
 /*  Returns true if the queue of this node's replica is much longer than that of another owner. */
@@ -246,9 +247,9 @@ bool peer_health_is_even (const peer_health_t *self, const quorum_t *quorum)
         if (peer == NULL || peer->flushes == 0 || peer->misses > 0)
             return false;
         uint64_t mean_us = (uint64_t) peer->flush_us;
-        uint64_t lesser_us = mean_us < slowest_us ? mean_us : slowest_us;
-        slowest_us = mean_us > slowest_us ? mean_us : slowest_us;
-        next_us = lesser_us > next_us ? lesser_us : next_us;
+        uint64_t lesser_us = MIN_OF (mean_us, slowest_us);
+        slowest_us = MAX_OF (mean_us, slowest_us);
+        next_us = MAX_OF (lesser_us, next_us);
     }
     return !s_is_slow (slowest_us, next_us);
 }

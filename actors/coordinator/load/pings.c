@@ -2,6 +2,7 @@
 #include "pings.h"
 
 #include "actors/coordinator/cross_region.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t REPEAT_MAX_US = 250'000; /* between two pings without an answer */
 constexpr uint64_t RECENT_US = 400'000;     /* An older ping says nothing about a silence. */
@@ -14,11 +15,6 @@ constexpr uint64_t ALIVE_US = 250'000; /* ... and as alive for so long. */
 constexpr uint64_t LOADED_US = 600'000;
 #define BUSY_FACTOR 4u /* of a flush over the queue of a busy replica, if the disk is to blame */
 constexpr uint64_t QUEUE_US = 20'000; /* A shorter `flush_us` is one usual flush, and no queue. */
-
-static uint64_t s_min (uint64_t one, uint64_t other)
-{
-    return one < other ? one : other;
-}
 
 static const pings_t *s_find (const coordinator_t *self, uint64_t node)
 {
@@ -44,10 +40,10 @@ void pings_send (coordinator_t *self, uint64_t node, uint64_t interval_us)
         pings->open_us = pings->waited_us = pings->delay_us = pings->parked_us = pings->flush_us =
             0;
     if (pings->open_us != 0)
-        interval_us = s_min (peer_health_timeout (&self->peer_health, node, PEER_HEALTH_QUICK,
-                                                  PEER_HEALTH_MARGIN_US) +
-                                 (pings->sent_us - pings->open_us),
-                             REPEAT_MAX_US);
+        interval_us = MIN_OF (peer_health_timeout (&self->peer_health, node, PEER_HEALTH_QUICK,
+                                                   PEER_HEALTH_MARGIN_US) +
+                                  (pings->sent_us - pings->open_us),
+                              REPEAT_MAX_US);
     if (self->now_us < pings->sent_us + interval_us)
         return;
     pings->sent_us = self->now_us;
@@ -61,8 +57,8 @@ void pings_send (coordinator_t *self, uint64_t node, uint64_t interval_us)
 void pings_hear (pings_t *self, uint64_t now_us)
 {
     if (self->open_us != 0) {
-        uint64_t since_us = self->heard_us > self->open_us ? self->heard_us : self->open_us;
-        self->waited_us += s_min (now_us - since_us, GAP_MAX_US);
+        uint64_t since_us = MAX_OF (self->heard_us, self->open_us);
+        self->waited_us += MIN_OF (now_us - since_us, GAP_MAX_US);
     }
     if (self->asked_us != 0 && now_us - self->asked_us > RECENT_US)
         self->woke_us = now_us;
@@ -88,7 +84,7 @@ void pings_take (coordinator_t *self, uint64_t node, const roots_reply_t *reply)
     pings->idle = reply->idle;
     if (pings->open_us == 0 || sent_us < pings->open_us)
         return;
-    pings->delay_us = s_min (pings->waited_us, self->now_us - sent_us);
+    pings->delay_us = MIN_OF (pings->waited_us, self->now_us - sent_us);
     pings->open_us = pings->waited_us = 0;
 }
 
@@ -137,7 +133,7 @@ bool pings_show_loaded (const coordinator_t *self, const operation_t *operation,
         2 * self->now_us >= operation->began_us + operation->deadline_us)
         return false; /* Another node needs time to stand in. */
     uint64_t worked_us = attempt->minting ? pings->heard_us : pings->stored_us;
-    return self->now_us < (worked_us > sent_us ? worked_us : sent_us) + LOADED_US + pings->flush_us;
+    return self->now_us < MAX_OF (worked_us, sent_us) + LOADED_US + pings->flush_us;
 }
 
 uint64_t pings_delay_us (const coordinator_t *self, uint64_t node, bool write)
@@ -145,8 +141,8 @@ uint64_t pings_delay_us (const coordinator_t *self, uint64_t node, bool write)
     const pings_t *pings = s_find (self, node);
     if (self->now_us >= pings->sent_us + PEER_HEALTH_PING_US)
         return 0;
-    uint64_t delay_us = pings->waited_us > pings->delay_us ? pings->waited_us : pings->delay_us;
-    return delay_us - s_min (delay_us, ring_distance_us (self->ring, node)) + pings->parked_us +
+    uint64_t delay_us = MAX_OF (pings->waited_us, pings->delay_us);
+    return delay_us - MIN_OF (delay_us, ring_distance_us (self->ring, node)) + pings->parked_us +
            (write ? pings->flush_us : 0);
 }
 

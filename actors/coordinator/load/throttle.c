@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "messages/limits.h"
+#include "messages/minmax.h"
 
 #define FIRST_SLICES 1u                /* at each begin of background work */
 constexpr uint64_t MIN_US = 500;       /* clients do not notice less */
@@ -83,7 +84,7 @@ uint64_t throttle_threshold (const throttle_t *self, foreground_t kind)
     uint64_t threshold = s_percentile (self->waits[kind].quiet, MEDIAN) * QUIET_PERCENT / 100;
     if (threshold == 0)
         return UNKNOWN_US;
-    return threshold < MIN_US ? MIN_US : threshold > MAX_US ? MAX_US : threshold;
+    return threshold < MIN_US ? MIN_US : MIN_OF (threshold, MAX_US);
 }
 
 /*  Adds the last period to those without background work. */
@@ -126,7 +127,7 @@ static uint32_t s_follow (const throttle_t *self)
     uint32_t max = self->withheld_elsewhere < LIMIT_SLICES_COUNT
                        ? LIMIT_SLICES_COUNT - self->withheld_elsewhere
                        : 1;
-    return self->slices < max ? self->slices : max;
+    return MIN_OF (self->slices, max);
 }
 
 uint32_t throttle_fewest (const throttle_t *self, bool loaded)

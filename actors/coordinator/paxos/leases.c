@@ -6,6 +6,7 @@
 #include "actors/coordinator/load/paths.h"
 #include "actors/coordinator/load/pings.h"
 #include "actors/coordinator/reply.h"
+#include "messages/minmax.h"
 #include "stalls.h"
 
 constexpr uint64_t ASK_US = 100'000; /* An ask is repeated at this interval. */
@@ -105,7 +106,7 @@ static bool s_probe_keeper (coordinator_t *self, const turn_part_t *turn, uint64
     if (peer == NULL)
         return false;
     pings_t *pings = &peer->pings;
-    uint64_t since_us = turn->since_us > pings->heard_us ? turn->since_us : pings->heard_us;
+    uint64_t since_us = MAX_OF (turn->since_us, pings->heard_us);
     if (node == turn->keeper &&
         self->now_us >= since_us + SILENCE_US + ring_distance_us (self->ring, node))
         pings->keeper_failed_us = self->now_us;

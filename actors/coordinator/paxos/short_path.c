@@ -11,6 +11,7 @@
 #include "key_queue.h"
 #include "actors/coordinator/load/memory_budget.h"
 #include "actors/coordinator/load/paths.h"
+#include "messages/minmax.h"
 #include "phases.h"
 #include "votes.h"
 
@@ -132,7 +133,7 @@ static void s_ask_home (coordinator_t *self, operation_t *operation, const objec
     dry->ballot_id = paxos->ballot.id;
     dry->accepted_us = paxos->previous.us;
     dry->accepted_id = paxos->previous.id;
-    dry->accept_until_us = until_us < operation->deadline_us ? until_us : operation->deadline_us;
+    dry->accept_until_us = MIN_OF (until_us, operation->deadline_us);
     paxos->vote_began_us = self->now_us;
     paxos->resume_us = dry->accept_until_us;
     paxos->proposed = paxos->write.doubtful = true;

@@ -11,6 +11,7 @@
 #include "actors/coordinator/load/memory_budget.h"
 #include "messages/patch.h"
 #include "actors/coordinator/load/paths.h"
+#include "messages/minmax.h"
 #include "phases.h"
 
 /*  A vote always waits for a flush, and gets this extra time. The usual time-outs are learned from
@@ -89,7 +90,7 @@ void votes_note_end (coordinator_t *self, const operation_t *operation)
         return;
     uint64_t max_us = 2 * self->vote_us + RISE_US;
     if (took_us > self->vote_us)
-        self->vote_us = took_us < max_us ? took_us : max_us;
+        self->vote_us = MIN_OF (took_us, max_us);
     else
         self->vote_us -= (self->vote_us - took_us) / FALL_VOTES;
 }

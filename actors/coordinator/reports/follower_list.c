@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t RUNNING_MS = 10'000; /* A gateway that runs reports every 2 s. */
 
@@ -76,7 +77,7 @@ follower_status_list_t follower_list_report (const follower_list_t *self, uint64
         /* Whatever the clocks say, a backup is not newer than the follower's last request. */
         uint64_t lag_ms = time_ms > entry->complete_ms ? time_ms - entry->complete_ms : 0;
         if (entry->complete_ms > 0)
-            GIVE (follower_status, &row, lag, lag_ms > silent_ms ? lag_ms : silent_ms);
+            GIVE (follower_status, &row, lag, MAX_OF (lag_ms, silent_ms));
         rows.items = memory_grow (rows.items, rows.count, sizeof *rows.items);
         rows.items[rows.count++] = row;
     }

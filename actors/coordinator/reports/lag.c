@@ -7,6 +7,7 @@
 #include "core/replication.h"
 #include "actors/coordinator/cross_region.h"
 #include "actors/coordinator/load/paths.h"
+#include "messages/minmax.h"
 #include "margins.h"
 
 constexpr uint64_t UNSENT_US = 10'000'000; /* until the region knows of an unsent write, ... */
@@ -78,7 +79,7 @@ void lag_follow_cleanup (coordinator_t *self, const repair_progress_t *progress)
 
 static void s_raise (region_status_t *status, uint64_t lag_ms)
 {
-    status->lag = lag_ms > status->lag ? lag_ms : status->lag;
+    status->lag = MAX_OF (lag_ms, status->lag);
 }
 
 static void s_since (region_status_t *status, uint64_t since_us, uint64_t now_us)
@@ -132,7 +133,7 @@ static void s_note_silence (const ring_t *ring, uint64_t now_us, region_status_t
             continue;
         uint64_t heard_us = ring_peer (ring, members[i].node)->heard_us;
         uint64_t quiet_ms = heard_us > 0 && heard_us < now_us ? (now_us - heard_us) / 1000 : 0;
-        uint64_t silent_ms = quiet_ms > age_ms ? quiet_ms : age_ms;
+        uint64_t silent_ms = MAX_OF (quiet_ms, age_ms);
         if (!HAS (region_status, status, silent) || silent_ms < status->silent)
             GIVE (region_status, status, silent, silent_ms);
     }

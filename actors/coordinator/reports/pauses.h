@@ -11,6 +11,7 @@
 #define CARTWHEEL_PAUSES_H
 
 #include "core/effects.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t PAUSES_PULSE_US = 50'000;
 constexpr uint64_t PAUSES_MIN_US = 50'000; /* A shorter delay is no pause. */
@@ -49,7 +50,7 @@ static inline void pauses_end_step (pauses_t *self, uint64_t now_us, effects_t *
 {
     if (now_us < self->active_us)
         effects_wake (effects, now_us + PAUSES_PULSE_US);
-    self->due_us = effects->wake_us > now_us ? effects->wake_us : now_us;
+    self->due_us = MAX_OF (effects->wake_us, now_us);
 }
 
 #endif

@@ -24,6 +24,7 @@
 #include "core/release.h"
 #include "core/replication.h"
 #include "core/wall_clocks.h"
+#include "messages/minmax.h"
 
 #define PROTOCOL 1
 #define PAUSABLE 3u /* kinds of background work */
@@ -586,8 +587,7 @@ step_t report_begin (coordinator_t *self, operation_t *operation)
     effects_send_here (EFFECTS (self), ROLE_REPLICA, &message);
     if (asked) {
         uint64_t half_us = (operation->deadline_us - operation->began_us) / 2;
-        operation_wake (operation,
-                        operation->began_us + (half_us < STATS_WAIT_US ? half_us : STATS_WAIT_US));
+        operation_wake (operation, operation->began_us + MIN_OF (half_us, STATS_WAIT_US));
     }
     return STEP_CONTINUE;
 }

@@ -8,6 +8,7 @@
 #include "crowding.h"
 #include "margins.h"
 #include "actors/coordinator/load/paths.h"
+#include "messages/minmax.h"
 
 /* ---- the slots ---- */
 
@@ -151,7 +152,7 @@ static region_survey_t s_count_slots (const coordinator_t *self, uint32_t id)
             region.complete &= row_changes (row) ||
                                (row->phase == SLOT_READY && s_takes_writes (self, row->owner));
         }
-        region.n = open < region.n ? open : region.n;
+        region.n = MIN_OF (open, region.n);
     }
     region.complete &= region.n > 0;
     return region;

@@ -3,15 +3,7 @@
 
 #include <stdio.h>
 
-static uint64_t s_min (uint64_t one, uint64_t other)
-{
-    return one < other ? one : other;
-}
-
-static uint64_t s_max (uint64_t one, uint64_t other)
-{
-    return one > other ? one : other;
-}
+#include "messages/minmax.h"
 
 static void s_blame (wait_blame_t *self, uint64_t node)
 {
@@ -83,7 +75,7 @@ static void s_take_flush (time_account_t *self, const message_t *reply, uint64_t
     if (flush_us == 0)
         return;
     uint64_t moved_us =
-        s_min (s_min (flush_us, now_us - self->flushed_us), self->sum_us[WAIT_REPLICA]);
+        MIN_OF (MIN_OF (flush_us, now_us - self->flushed_us), self->sum_us[WAIT_REPLICA]);
     self->flushed_us = now_us;
     self->sum_us[WAIT_REPLICA] -= moved_us;
     s_add (self, WAIT_FLUSH, &(wait_blame_t){moved_us, {reply->from.node}, 1});
@@ -96,11 +88,11 @@ void time_account_add (const coordinator_t *self, operation_t *operation, const 
     if (operation->answered || !(operation_reads (operation) || operation_writes (operation)))
         return;
     time_account_t *waits = &operation->waits;
-    waits->stepped_us = s_max (waits->stepped_us, operation->began_us);
+    waits->stepped_us = MAX_OF (waits->stepped_us, operation->began_us);
     wait_blame_t blame = {.took_us = self->now_us - waits->stepped_us};
     if (self->pauses.ended_us > waits->stepped_us) {
         uint64_t paused_us =
-            self->pauses.ended_us - s_max (self->pauses.began_us, waits->stepped_us);
+            self->pauses.ended_us - MAX_OF (self->pauses.began_us, waits->stepped_us);
         waits->sum_us[WAIT_PAUSE] += paused_us;
         blame.took_us -= paused_us;
     }

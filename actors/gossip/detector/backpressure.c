@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "messages/minmax.h"
+
 void backpressure_hear (backpressure_t *self, uint8_t withheld)
 {
     if (withheld > self->withheld_by_peers[0])
@@ -20,7 +22,7 @@ uint8_t backpressure_max (const backpressure_t *self)
 {
     uint8_t max = 0;
     for (unsigned i = 0; i < BACKPRESSURE_SECONDS; i++)
-        max = self->withheld_by_peers[i] > max ? self->withheld_by_peers[i] : max;
+        max = (uint8_t) MAX_OF (self->withheld_by_peers[i], max);
     return max;
 }
 
@@ -34,5 +36,5 @@ size_t backpressure_window (const backpressure_t *self, size_t max)
     if (!backpressure_is_on (self))
         return max;
     size_t slots = self->slices > 0 ? self->slices : 1;
-    return slots < max ? slots : max;
+    return MIN_OF (slots, max);
 }

@@ -6,6 +6,7 @@
 
 #include "core/ring.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "peer_clock.h"
 #include "probe_budget.h"
 
@@ -52,7 +53,7 @@ bool failure_detector_large (const failure_detector_t *self)
 static uint64_t s_demand_us (const failure_detector_t *self, const watched_peer_t *peer)
 {
     uint64_t due_us = probe_budget_reason_us (self, peer);
-    return due_us > peer->probe_us ? due_us : peer->probe_us;
+    return MAX_OF (due_us, peer->probe_us);
 }
 
 /*  Enters in the timers when the peer is due: call it after each change of the peer. */
@@ -427,7 +428,7 @@ uint64_t failure_detector_sent_us (const failure_detector_t *self, uint64_t node
         uint64_t later_ms = origin->clock_ms - peer->stamp.clock_ms;
         made_us = later_ms < now_us / 1000 ? made_us + later_ms * 1000 : now_us;
     }
-    return made_us < now_us ? made_us : now_us;
+    return MIN_OF (made_us, now_us);
 }
 
 void failure_detector_raise (failure_detector_t *self, uint64_t node, uint64_t nonce, uint64_t mark)
@@ -614,9 +615,8 @@ void failure_detector_late (failure_detector_t *self, uint64_t late_us, uint64_t
         self->timeout_factor *= 2;
     for (size_t i = 0; i < self->count; i++) {
         watched_peer_t *peer = &self->items[i];
-        peer->since_us += late_us < now_us - peer->since_us ? late_us : now_us - peer->since_us;
-        peer->unanswered_us +=
-            late_us < now_us - peer->unanswered_us ? late_us : now_us - peer->unanswered_us;
+        peer->since_us += MIN_OF (late_us, now_us - peer->since_us);
+        peer->unanswered_us += MIN_OF (late_us, now_us - peer->unanswered_us);
         if (peer->suspect_us != 0)
             peer->suspect_us += late_us;
     }

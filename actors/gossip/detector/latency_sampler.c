@@ -7,6 +7,7 @@
 #include "core/hash.h"
 #include "core/machines.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "neighbours.h"
 
 constexpr uint64_t LATE_US = 100'000; /* TCP needs twice as long to resend a packet. */
@@ -20,7 +21,7 @@ constexpr uint64_t WINDOW_US = 30'000'000; /* Older samples do not count. */
 
 static void s_record (latency_sampler_t *self, uint32_t target, uint64_t took_us, uint64_t now_us)
 {
-    uint16_t took_ms = took_us / 1000 < UINT16_MAX ? (uint16_t) (took_us / 1000) : UINT16_MAX;
+    uint16_t took_ms = (uint16_t) MIN_OF (took_us / 1000, UINT16_MAX);
     uint16_t late_ms = took_us > LATE_US ? took_ms : 0;
     self->samples[self->taken++ % LATENCY_SAMPLER_COUNT] =
         (latency_sample_t){.at_us = now_us, .target = target, .late_ms = late_ms};

@@ -2,13 +2,14 @@
 #include "neighbours.h"
 
 #include "core/hash.h"
+#include "messages/minmax.h"
 
 /*  A threshold, not a remainder: few pairs change when a member joins or leaves. */
 static bool s_adjacent (uint64_t one, uint64_t other, size_t peers)
 {
     uint8_t pair[2 * sizeof one];
-    bytes_write_number (pair, one < other ? one : other, sizeof one);
-    bytes_write_number (pair + sizeof one, one < other ? other : one, sizeof one);
+    bytes_write_number (pair, MIN_OF (one, other), sizeof one);
+    bytes_write_number (pair + sizeof one, MAX_OF (one, other), sizeof one);
     return hash_bytes (bytes_view (pair, sizeof pair)) < UINT64_MAX / peers * NEIGHBOURS_MEAN;
 }
 

@@ -1,6 +1,8 @@
 /*  peer_clock.c - see peer_clock.h. */
 #include "peer_clock.h"
 
+#include "messages/minmax.h"
+
 constexpr uint64_t CLOCK_STEP_MS = 1'000; /* A larger jump of a wall clock means that it was set. */
 constexpr uint64_t DELAYED_US = 20'000;   /* A report that is so late says nothing about a drift. */
 
@@ -27,7 +29,7 @@ static uint64_t s_made_by_wall_us (const watched_peer_t *peer, const heartbeat_t
     uint64_t earliest_us = peer->stamp_us + (beat->clock_ms - peer->stamp.clock_ms) * 1000;
     if (made_us + DELAYED_US < earliest_us)
         return UINT64_MAX;
-    return made_us > earliest_us ? made_us : earliest_us;
+    return MAX_OF (made_us, earliest_us);
 }
 
 bool peer_clock_note (watched_peer_t *peer, const heartbeat_t *beat, uint64_t now_us)
@@ -45,8 +47,8 @@ bool peer_clock_note (watched_peer_t *peer, const heartbeat_t *beat, uint64_t no
     if (!follows || set)
         made_us = s_made_by_us (peer, beat, now_us, overtaken ? DELAYED_US : CLOCK_STEP_MS * 1000);
     uint64_t by_wall_us = overtaken ? s_made_by_wall_us (peer, beat) : UINT64_MAX;
-    made_us = by_wall_us < made_us ? by_wall_us : made_us;
+    made_us = MIN_OF (by_wall_us, made_us);
     peer->wall_ms = beat->wall_ms;
-    peer->wall_us = made_us < now_us ? made_us : now_us;
+    peer->wall_us = MIN_OF (made_us, now_us);
     return set && beat->wall_ms > 0;
 }

@@ -1,6 +1,8 @@
 /*  probe_budget.c - see probe_budget.h. */
 #include "probe_budget.h"
 
+#include "messages/minmax.h"
+
 /* The silence before the first probe; the last probe ends at 5 s. */
 constexpr uint64_t DOUBT_US = 3'500'000;
 /* A stamp of this age causes a probe. */
@@ -79,10 +81,9 @@ uint64_t probe_budget_reason_us (const failure_detector_t *self, const watched_p
     if (!peer->reachable)
         return UINT64_MAX;
     /* A timely answer ages its heartbeats a little too. */
-    uint64_t delay_us =
-        self->delay_us < PROBE_BUDGET_TIMELY_US ? self->delay_us : PROBE_BUDGET_TIMELY_US;
+    uint64_t delay_us = MIN_OF (self->delay_us, PROBE_BUDGET_TIMELY_US);
     uint64_t due_us = s_doubt_us (self, peer) + 2 * delay_us;
-    return peer->stamp_us + REFRESH_US < due_us ? peer->stamp_us + REFRESH_US : due_us;
+    return MIN_OF (peer->stamp_us + REFRESH_US, due_us);
 }
 
 bool probe_budget_exhausted (const failure_detector_t *self, const watched_peer_t *peer,
@@ -147,5 +148,5 @@ uint64_t probe_budget_pause_us (const failure_detector_t *self, const watched_pe
     uint64_t pause_us = ((uint64_t) PROBE_BUDGET_SOON_US << doublings) * self->timeout_factor;
     if (pause_us < peer->rtt.mean_us)
         pause_us = peer->rtt.mean_us;
-    return pause_us < PROBE_BUDGET_PAUSE_MAX_US ? pause_us : PROBE_BUDGET_PAUSE_MAX_US;
+    return MIN_OF (pause_us, PROBE_BUDGET_PAUSE_MAX_US);
 }

@@ -7,6 +7,7 @@
 #include "messages/memory.h"
 #include "core/capabilities.h"
 #include "core/machines.h"
+#include "messages/minmax.h"
 
 /*  A row that is written by force is this many versions ahead of the former one, and up to twice as
  *  many. */
@@ -433,7 +434,7 @@ static void s_plan_unwanted (placement_t *self, const share_t *share, uint64_t n
 static bool s_shrinks (const share_t *share)
 {
     const survey_t *all = share->all;
-    unsigned min = all->wanted->n < LIMIT_REGION_REPLICAS ? all->wanted->n : LIMIT_REGION_REPLICAS;
+    unsigned min = MIN_OF (all->wanted->n, LIMIT_REGION_REPLICAS);
     return share->count > share->n && all->copies > (all->block != NULL ? min : 1);
 }
 

@@ -7,6 +7,7 @@
 #include "messages/memory.h"
 #include "placement.h"
 #include "actors/gossip/removal.h"
+#include "messages/minmax.h"
 #include "replication_factor.h"
 #include "voter_change.h"
 
@@ -37,7 +38,7 @@ static uint64_t s_quiet_us (const gossip_t *self)
     if (!failure_detector_empty (&self->detector) || placement->withheld)
         return placement->quiet_us + (many ? STATS_MANY_US : STATS_US);
     uint64_t complete_us = placement->arrived_us + ARRIVAL_US;
-    return complete_us > placement->quiet_us ? complete_us : placement->quiet_us;
+    return MAX_OF (complete_us, placement->quiet_us);
 }
 
 bool placement_apply_leaves (const gossip_t *self)

@@ -23,6 +23,7 @@
 #include "actors/gossip/push.h"
 #include "actors/gossip/gossip_state.h"
 #include "core/ring.h"
+#include "messages/minmax.h"
 
 /* The wait after a change of the membership, before slots with data move. */
 constexpr uint64_t CALM_US = 1'000'000;
@@ -142,7 +143,7 @@ static size_t s_window (const transfers_t *self)
     uint64_t slots = TRANSFERS_WINDOW_BYTES / (slot_bytes > 0 ? slot_bytes : 1);
     if (slots < TRANSFERS_WINDOW_MIN)
         return TRANSFERS_WINDOW_MIN;
-    return slots < TRANSFERS_WINDOW_MAX ? (size_t) slots : TRANSFERS_WINDOW_MAX;
+    return (size_t) MIN_OF (slots, TRANSFERS_WINDOW_MAX);
 }
 
 /* ---- offers, at the owner ---- */

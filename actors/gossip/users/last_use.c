@@ -6,6 +6,7 @@
 
 #include "actors/gossip/gossip_state.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t SAVE_MS = 600'000;
 constexpr uint64_t TELL_US = 60'000'000;
@@ -64,7 +65,7 @@ static void s_merge (gossip_t *self, bytes_t key, uint64_t used_ms, bool stored)
         memcpy (own->items[at].key, key.data, key.size);
     }
     last_use_entry_t *entry = &own->items[at];
-    used_ms = used_ms < self->wall_ms ? used_ms : self->wall_ms;
+    used_ms = MIN_OF (used_ms, self->wall_ms);
     if (used_ms <= entry->used_ms)
         return;
     entry->used_ms = used_ms;
@@ -112,7 +113,7 @@ static void s_send (gossip_t *self, uint64_t node, token_uses_t said)
     const last_use_t *own = &self->last_use;
     message_t *message = message_new (MESSAGE_token_uses);
     size_t count = said.asks == 0 ? own->count : 0;
-    said.uses.count = count < LIMIT_USER_ROWS_COUNT ? count : LIMIT_USER_ROWS_COUNT;
+    said.uses.count = MIN_OF (count, LIMIT_USER_ROWS_COUNT);
     said.uses.items = memory_new (said.uses.count, sizeof (token_use_t));
     for (size_t i = 0; i < said.uses.count; i++)
         said.uses.items[i] =

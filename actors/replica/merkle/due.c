@@ -6,6 +6,7 @@
 
 #include "messages/memory.h"
 #include "core/merkle.h"
+#include "messages/minmax.h"
 
 void due_init (due_t *self, uint32_t partitions)
 {
@@ -31,7 +32,7 @@ static due_row_t *s_row (const due_t *self, due_kind_t kind, uint32_t partition)
 uint32_t due_time (uint64_t wall_ms)
 {
     uint64_t time = wall_ms == 0 ? DUE_AT_ONCE : (wall_ms - 1) / 1000 + 1;
-    return time < UINT32_MAX ? (uint32_t) time : UINT32_MAX;
+    return (uint32_t) MIN_OF (time, UINT32_MAX);
 }
 
 uint32_t due_reversed (uint64_t wall_ms)

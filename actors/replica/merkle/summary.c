@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "core/hash.h"
+#include "messages/minmax.h"
 #include "census.h"
 
 #define SUMMARY_FORMAT 2u
@@ -248,8 +249,7 @@ static void s_log_partition (summary_t *self)
     census_describe (records, last, &self->row);
     self->partition = last + 1;
     /* The commit credits these bytes too. The look at the leaves counts, even if few are used. */
-    self->credit -=
-        2 * (int64_t) (s_row_bytes (self) - before) + (look < self->rest ? look : self->rest);
+    self->credit -= 2 * (int64_t) (s_row_bytes (self) - before) + MIN_OF (look, self->rest);
 }
 
 /*  Goes on with the rewrite, or begins one, as far as the credit allows. */

@@ -5,6 +5,7 @@
 
 #include "messages/memory.h"
 #include "core/capabilities.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t WAIT_US = LIMIT_PURGE_WAIT_MS * 1'000;
 /*  A clock may drift this far to either side, and an age still proves the wait. */
@@ -36,7 +37,7 @@ void aging_watch (replica_t *self, uint64_t wall_ms)
     uint64_t steady_ms = self->now_us / 1000, slowest_ms = aging->peers_ms;
     if (slowest_ms != 0 && slowest_ms != UINT64_MAX)
         slowest_ms += steady_ms - aging->peers_us / 1000;
-    self->records.slowest_ms = slowest_ms < wall_ms ? slowest_ms : wall_ms;
+    self->records.slowest_ms = MIN_OF (slowest_ms, wall_ms);
     aging->wall_ms = wall_ms;
     store_note_time (self->store, self->now_us);
     uint64_t checkpoint_us = store_checkpoint_us (self->store);

@@ -3,6 +3,7 @@
 
 #include "aging.h"
 #include "expiry.h"
+#include "messages/minmax.h"
 #include "messages/purge_cause.h"
 
 constexpr uint64_t SECOND_US = 1'000'000;
@@ -31,7 +32,7 @@ typedef struct {
 static uint64_t s_now_ms (const replica_t *self, uint64_t wall_ms)
 {
     uint64_t cluster_ms = wall_clocks_time_ms (&self->clocks, wall_ms, self->now_us);
-    return cluster_ms < wall_ms ? cluster_ms : wall_ms;
+    return MIN_OF (cluster_ms, wall_ms);
 }
 
 /*  Finds a member that blocks the purges of all partitions. */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 #define LOOKED_COUNT 256u /* records that a slice looks at: about a millisecond */
 /* The bytes of the states that it hands on, unless it is a single one. */
@@ -99,8 +100,8 @@ static int s_read (slice_t *slice, records_t *records, uint32_t partition)
         uint64_t last = merkle_first (due->partitions, partition, due->depth, leaf + 1ull) - 1;
         leaf_seen_t *seen = &slice->seen[slice->seen_count];
         *seen = (leaf_seen_t){.leaf = leaf, .whole = true};
-        int rc = records_try_visit (records, first > slice->after.hash ? first : slice->after.hash,
-                                    last, s_look, slice);
+        int rc =
+            records_try_visit (records, MAX_OF (first, slice->after.hash), last, s_look, slice);
         seen->end = slice->found_count;
         slice->seen_count++;
         slice->cold = slice->cold || rc == STORE_COLD;

@@ -8,6 +8,7 @@
 #include "actors/replica/merkle/census.h"
 #include "folding.h"
 #include "actors/replica/reads.h"
+#include "messages/minmax.h"
 
 #define FIXUPS_COUNT 32u /* records in a slice */
 
@@ -210,7 +211,7 @@ static due_span_t s_span (const replica_t *self)
     uint64_t wall_ms = self->aging.wall_ms;
     uint64_t time_ms = wall_clocks_time_ms (&self->clocks, wall_ms, self->now_us);
     uint64_t ahead_ms = self->settings.grace_s * 1000 + LIMIT_PURGE_AGE_MS;
-    uint32_t until = due_reversed ((time_ms > wall_ms ? time_ms : wall_ms) + ahead_ms);
+    uint32_t until = due_reversed (MAX_OF (time_ms, wall_ms) + ahead_ms);
     return (due_span_t){.until = self->records.slowest_ms > 0 ? until : DUE_AT_ONCE,
                         .beyond = UINT32_MAX};
 }

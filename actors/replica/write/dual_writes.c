@@ -8,6 +8,7 @@
 #include "messages/memory.h"
 #include "actors/replica/reads.h"
 #include "actors/replica/replica_state.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t AGAIN_US = 500'000; /* a forward without an answer is sent again */
 /* Likewise after a refusal: the next owner lacks the row. */
@@ -74,7 +75,7 @@ bool dual_writes_is_on (const replica_t *self, uint32_t partition, uint8_t slot)
 static uint64_t s_due_us (const replica_t *self)
 {
     uint64_t link_us = (uint64_t) self->forwards.kib * LIMIT_LINK_KIB_US;
-    return self->now_us + AGAIN_US + (link_us < LINK_MAX_US ? link_us : LINK_MAX_US);
+    return self->now_us + AGAIN_US + MIN_OF (link_us, LINK_MAX_US);
 }
 
 /*  The message, with a state that it takes. */

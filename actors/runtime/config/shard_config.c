@@ -10,6 +10,7 @@
 #include "messages/memory.h"
 #include "store/folder.h"
 #include "actors/runtime/system/host.h"
+#include "messages/minmax.h"
 
 #define SHARD_PORTS 4u
 #define BLOCK_SHARDS 12u
@@ -76,7 +77,7 @@ config_t *shard_config_new (const config_t *node, unsigned shard, unsigned share
     settings->hints_bytes = settings_share (settings, settings->hints_bytes - 1) + 1;
     if (self->cache_bytes != STORE_CACHE_AUTO) {
         uint64_t share = settings_share (settings, self->cache_bytes);
-        self->cache_bytes = share > CACHE_MIN_BYTES ? share : CACHE_MIN_BYTES;
+        self->cache_bytes = MAX_OF (share, CACHE_MIN_BYTES);
     }
     const char *wrong = shard > 0 ? s_make_further (self, node, shard) : NULL;
     if (!wrong)

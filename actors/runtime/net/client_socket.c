@@ -7,6 +7,7 @@
 #include "messages/endpoint.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "client_table.h"
 #include "zap.h"
 
@@ -58,8 +59,7 @@ client_socket_t *client_socket_new (listen_t listen, uint64_t value_bytes, drop_
     self->has_curve = listen.curve != NULL;
     self->clients = client_table_new (socket_share (listen, LIMIT_REPLIES_BYTES));
     uint64_t min = value_bytes + 1024 * 1024;
-    socket_limit (self->socket, listen.curve, 2 * value_bytes > min ? 2 * value_bytes : min,
-                  LIMIT_CLIENT_FRAMES);
+    socket_limit (self->socket, listen.curve, MAX_OF (2 * value_bytes, min), LIMIT_CLIENT_FRAMES);
     zsock_set_linger (self->socket, LINGER_MS);
     /* Else a reply to a closed connection counts as sent. */
     zsock_set_router_mandatory (self->socket, 1);

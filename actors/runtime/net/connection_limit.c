@@ -11,6 +11,7 @@
 
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "store/file_limit.h"
 #include "failed_handshakes.h"
 
@@ -78,7 +79,7 @@ static rlim_t s_free (const connection_limit_t *self, rlim_t wanted)
 static unsigned s_queue (const connection_limit_t *self)
 {
     rlim_t share = self->max / QUEUE_SHARE;
-    return share < QUEUE_MIN ? QUEUE_MIN : share > QUEUE_MAX ? QUEUE_MAX : (unsigned) share;
+    return share < QUEUE_MIN ? QUEUE_MIN : (unsigned) MIN_OF (share, QUEUE_MAX);
 }
 
 /*  The number of descriptors held for the backlog while the socket is open. */
@@ -205,7 +206,7 @@ static bool s_check (connection_limit_t *self)
 {
     rlim_t wanted = 0;
     for (connection_limit_t *one = self->all->first; one; one = one->next)
-        wanted = s_need (one) > wanted ? s_need (one) : wanted;
+        wanted = MAX_OF (s_need (one), wanted);
     rlim_t spare = s_free (self, wanted);
     bool any_shut = false, all_shut = true;
     for (connection_limit_t *one = self->all->first; one; one = one->next) {
@@ -255,8 +256,8 @@ connection_limit_t *connection_limit_new (void *socket, connection_limit_kind_t 
     getrlimit (RLIMIT_NOFILE, &limit); /* cannot fail, and the limit is finite */
     self->max = limit.rlim_cur;
     rlim_t share = self->max / RESERVE_SHARE;
-    self->reserve = (RESERVE + (share < RESERVE_MAX ? share : RESERVE_MAX)) /
-                    (kind == CONNECTION_LIMIT_PEERS ? 2 : 1);
+    self->reserve =
+        (RESERVE + MIN_OF (share, RESERVE_MAX)) / (kind == CONNECTION_LIMIT_PEERS ? 2 : 1);
     s_hold (self);
     self->alone = CONNECTION_LIMITS_NONE;
     self->all = listen.limits ? listen.limits : &self->alone;

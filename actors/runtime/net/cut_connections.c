@@ -3,9 +3,9 @@
 
 #include <czmq.h>
 #include <netinet/tcp.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "store/folder.h"
 
 constexpr int MARK_IDLE_S = 59; /* The mark is a keepalive time that no other socket has. */
@@ -36,11 +36,11 @@ static bool s_read (int file, unsigned timeouts, connection_t *self)
     if (getsockopt (file, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof info}) != 0)
         return false;
     /* Without a route, the kernel counts probes in place of retransmissions. */
-    *self = (connection_t){
-        .file = file,
-        .timeouts = MIN (info.tcpi_backoff, MAX (info.tcpi_retransmits, info.tcpi_probes)),
-        .slow = info.tcpi_rtt >= SLOW_US && info.tcpi_last_ack_recv < RECENT_MS,
-        .receives = info.tcpi_last_data_recv < RECENT_MS};
+    *self = (connection_t){.file = file,
+                           .timeouts = (uint8_t) MIN_OF (
+                               info.tcpi_backoff, MAX_OF (info.tcpi_retransmits, info.tcpi_probes)),
+                           .slow = info.tcpi_rtt >= SLOW_US && info.tcpi_last_ack_recv < RECENT_MS,
+                           .receives = info.tcpi_last_data_recv < RECENT_MS};
     if (self->timeouts < timeouts ||
         getsockopt (file, IPPROTO_TCP, TCP_KEEPIDLE, &idle_s, &(socklen_t){sizeof idle_s}) != 0 ||
         idle_s != MARK_IDLE_S ||

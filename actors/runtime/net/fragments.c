@@ -5,6 +5,7 @@
 
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "socket.h"
 
 #define MAGIC 0xc1u
@@ -34,8 +35,7 @@ int fragments_send (send_window_t *window, void *handle, bytes_t route, bytes_t 
     bytes_write_number (head + AT_TOTAL, frame->size, 8);
     for (size_t offset = 0; offset < frame->size; offset += fragment_bytes) {
         size_t left = frame->size - offset;
-        bytes_t fragment =
-            bytes_view (frame->data + offset, left < fragment_bytes ? left : fragment_bytes);
+        bytes_t fragment = bytes_view (frame->data + offset, MIN_OF (left, fragment_bytes));
         bytes_write_number (head + AT_OFFSET, offset, 8);
         if (s_route (handle, route) != 0 ||
             send_window_send_joined (window, handle, bytes_view (head, sizeof head), fragment) != 0)

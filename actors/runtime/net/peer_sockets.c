@@ -8,6 +8,7 @@
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "actors/runtime/system/host.h"
+#include "messages/minmax.h"
 #include "fragments.h"
 #include "poll.h"
 
@@ -175,7 +176,7 @@ static bool s_locate (peer_socket_t *self, char target[ENDPOINT_TEXT_BYTES])
     endpoint_write (target, bytes_text (host), place->port);
     uint64_t timeout_us =
         count > 1 ? ADDRESS_TIMEOUT_US * (1 + self->address_index / count) : RENEW_US;
-    self->renew_us = host_now_us () + (timeout_us < RENEW_US ? timeout_us : RENEW_US);
+    self->renew_us = host_now_us () + MIN_OF (timeout_us, RENEW_US);
     return count > 0;
 }
 
@@ -311,7 +312,7 @@ uint64_t peer_sockets_look (peer_sockets_t *self)
     if (self->look_us == UINT64_MAX || host_now_us () < self->look_us)
         return self->look_us;
     self->look_us = UINT64_MAX;
-    self->pause_us = 2 * self->pause_us < LOOK_US_MAX ? 2 * self->pause_us : LOOK_US_MAX;
+    self->pause_us = MIN_OF (2 * self->pause_us, LOOK_US_MAX);
     for (size_t i = 0; i < self->count; i++)
         if (!self->items[i]->socket && self->items[i]->place.kind == HOST_NAME &&
             self->items[i]->address[0] == '\0')

@@ -7,6 +7,7 @@
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "actors/runtime/system/tsan.h"
+#include "messages/minmax.h"
 #include "socket.h"
 
 #define SHARE 4u       /* one connection may hold a fourth of what is free */
@@ -85,7 +86,7 @@ static uint64_t s_bound (const send_window_t *self)
         return self->max;
     uint64_t held = send_window_held (self->whole);
     uint64_t share = held < self->whole->max ? (self->whole->max - held) / SHARE : 0;
-    return share < self->max ? share : self->max;
+    return MIN_OF (share, self->max);
 }
 
 bool send_window_has_room (const send_window_t *self, size_t size)

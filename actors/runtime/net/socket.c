@@ -10,6 +10,7 @@
 #include "store/file_limit.h"
 #include "connection_limit.h"
 #include "actors/runtime/system/host.h"
+#include "messages/minmax.h"
 
 /*  The connection to a silent peer, such as a machine without power, is closed after this time. */
 constexpr uint64_t DEAD_PEER_MS = 20'000; /* the longest request: a busy client keeps its replies */
@@ -171,7 +172,7 @@ int socket_bind (void *self, listen_t listen, char *why)
     uint32_t frames_in = (uint32_t) zsock_rcvhwm (self);
     uint64_t fitting = socket_share (listen, frames_in);
     if (frames_in > FRAMES_MIN)
-        zsock_set_rcvhwm (self, (int) (fitting > FRAMES_MIN ? fitting : FRAMES_MIN));
+        zsock_set_rcvhwm (self, (int) MAX_OF (fitting, FRAMES_MIN));
     if (listen.curve)
         s_require_curve (self, listen);
     if (listen.input.hooks)

@@ -13,6 +13,7 @@
 
 #include "host.h"
 #include "messages/escape.h"
+#include "messages/minmax.h"
 #include "messages/secret_text.h"
 
 constexpr uint64_t PATIENCE_MS = 1'000;
@@ -136,8 +137,7 @@ bytes_t log_event (const log_t *self, level_t level, const char *text)
     GIVE (log_event, &event, node, bytes_text (self->node));
     GIVE (log_event, &event, time, host_wall_ms ());
     GIVE (log_event, &event, level, bytes_text (level_name (level)));
-    GIVE (log_event, &event, message,
-          bytes_view (text, size < LIMIT_SENTENCE_BYTES ? size : LIMIT_SENTENCE_BYTES));
+    GIVE (log_event, &event, message, bytes_view (text, MIN_OF (size, LIMIT_SENTENCE_BYTES)));
     buffer_t buffer;
     buffer_init (&buffer, LIMIT_EVENT_BYTES);
     codec_encode (&log_event_schema, &event, &buffer); /* cannot pass the maximum */

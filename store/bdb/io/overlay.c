@@ -18,6 +18,7 @@
 #include "store/bdb/log/log_files.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "store/bdb/errors/diagnosis.h"
 #include "store/bdb/recovery/page_cache.h"
 
@@ -43,8 +44,7 @@ static int s_copy (int from, int to, off_t size)
     off_t slow_until = 0;
     for (off_t offset = 0; offset < size && !error;) {
         off_t wanted = offset < slow_until ? BLOCK_BYTES : PIECE_BYTES;
-        ssize_t got =
-            pread (from, data, (size_t) (size - offset < wanted ? size - offset : wanted), offset);
+        ssize_t got = pread (from, data, (size_t) MIN_OF (size - offset, wanted), offset);
         if (got < 0 && errno == EIO && wanted == BLOCK_BYTES)
             offset += BLOCK_BYTES;
         else if (got < 0 && errno == EIO)

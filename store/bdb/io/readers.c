@@ -18,6 +18,7 @@
 #include "store/steady_clock.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "store/bdb/pages/page.h"
 
 #define THREADS_MAX 64u /* a disk's queue holds more, so the start of a read does not wait */
@@ -264,7 +265,7 @@ static void s_read_job (readers_t *self, const job_t *job)
         uint64_t began_us = steady_clock_us ();
         if (began_us - job->noted_us > LIMIT_PARKED_MS * 1000ull)
             return;
-        end = first + window < job->count ? first + window : job->count;
+        end = MIN_OF (first + window, job->count);
         for (size_t i = first; i < end && job->count > 1; i++)
             s_start_read (&job->pages[i]);
         if (s_is_wide (job))
@@ -272,7 +273,7 @@ static void s_read_job (readers_t *self, const job_t *job)
         else
             s_read_to_keep (self, job->pages + first, end - first);
         if (s_is_wide (job) && steady_clock_us () - began_us > WINDOW_US)
-            self->window = window / 2 > NARROW_PAGES ? window / 2 : NARROW_PAGES;
+            self->window = MAX_OF (window / 2, NARROW_PAGES);
         else if (end - first == window && window < READERS_WINDOW_PAGES)
             self->window = window + 1;
     }

@@ -10,6 +10,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "messages/minmax.h"
 #include "store/steady_clock.h"
 #include "store/bdb/errors/io_error.h"
 #include "log_files.h"
@@ -59,7 +60,7 @@ static int s_flush_log (DB_ENV *env, unsigned max)
         uint64_t began_us = steady_clock_us ();
         error = env->log_flush (env, NULL);
         took_us = steady_clock_us () - began_us;
-        longest_us = took_us > longest_us ? took_us : longest_us;
+        longest_us = MAX_OF (took_us, longest_us);
         all_us += took_us;
     }
     s_running.flushes_slowly = longest_us * (FLUSHES_MAX - 1) < 2 * (all_us - longest_us);
@@ -137,7 +138,7 @@ int checkpoint_stall (checkpoint_t *self, uint64_t written)
     if (logged <= max)
         return error;
     uint64_t stall_us = steps * STALL_STEP_US * (logged - max) / self->log_bytes;
-    uint64_t until_us = steady_clock_us () + (stall_us < STALL_US_MAX ? stall_us : STALL_US_MAX);
+    uint64_t until_us = steady_clock_us () + MIN_OF (stall_us, STALL_US_MAX);
     const struct timespec pause = {.tv_nsec = PAUSE_US_MIN * 1000L};
     while (self->recovery_at == place && steady_clock_us () < until_us)
         nanosleep (&pause, NULL);
@@ -223,7 +224,7 @@ static db_timeout_t s_pause_us (const checkpoint_t *self, uint64_t now_us)
     }
     if (pause_us < PAUSE_US_MIN)
         pause_us = PAUSE_US_MIN;
-    return (db_timeout_t) (pause_us < PAUSE_US_MAX ? pause_us : PAUSE_US_MAX) | 1;
+    return (db_timeout_t) MIN_OF (pause_us, PAUSE_US_MAX) | 1;
 }
 
 static void s_begin (checkpoint_t *self)

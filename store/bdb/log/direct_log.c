@@ -14,6 +14,7 @@
 
 #include "log_ahead.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "store/bdb/errors/io_error.h"
 
 constexpr int64_t BLOCK_BYTES = LOG_AHEAD_BLOCK_BYTES;
@@ -88,7 +89,7 @@ static void s_reserve (blocks_t *blocks, size_t used, size_t size)
     size = roundup (size + 1, BLOCK_BYTES);
     if (size <= blocks->capacity)
         return;
-    blocks_t larger = {.capacity = MAX (size, 2 * blocks->capacity)};
+    blocks_t larger = {.capacity = MAX_OF (size, 2 * blocks->capacity)};
     larger.room = memory_resize (NULL, larger.capacity + BLOCK_BYTES, 1);
     larger.data = larger.room + BLOCK_BYTES - (uintptr_t) larger.room % BLOCK_BYTES;
     if (used > 0)

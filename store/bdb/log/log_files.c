@@ -9,11 +9,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
+#include "messages/minmax.h"
 #include "store/steady_clock.h"
 #include "store/file_limit.h"
 #include "store/folder.h"
@@ -55,7 +55,7 @@ uint32_t log_files_last (const char *folder)
     uint32_t last = 0;
     DIR *entries = opendir (folder);
     for (struct dirent *entry; entries && (entry = readdir (entries)) != NULL;)
-        last = MAX (last, log_files_number (entry->d_name));
+        last = MAX_OF (last, log_files_number (entry->d_name));
     if (entries)
         closedir (entries);
     return last;

@@ -8,6 +8,7 @@
 
 #include "log_files.h"
 #include "log_record.h"
+#include "messages/minmax.h"
 #include "store/folder.h"
 
 /*  The types of Berkeley DB 5.3's records that change no page: a file's number, a commit, a
@@ -29,7 +30,7 @@ static uint32_t s_next (FILE *log, uint8_t head[LOG_WALK_HEAD_BYTES])
 {
     memset (head, 0, LOG_WALK_HEAD_BYTES);
     uint32_t size = fread (head, AT_TYPE, 1, log) == 1 ? log_record_word (head + AT_SIZE) : 0;
-    uint32_t read = size < LOG_WALK_HEAD_BYTES ? size : LOG_WALK_HEAD_BYTES;
+    uint32_t read = (uint32_t) MIN_OF (size, LOG_WALK_HEAD_BYTES);
     if (size < RECORD_BYTES_MIN || fread (head + AT_TYPE, read - AT_TYPE, 1, log) != 1)
         return 0;
     return size == read || fseek (log, (long) (size - read), SEEK_CUR) == 0 ? size : 0;

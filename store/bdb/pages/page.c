@@ -3,10 +3,10 @@
 
 #include <assert.h>
 #include <string.h>
-#include <sys/param.h>
 #include <unistd.h>
 
 #include "checksum.h"
+#include "messages/minmax.h"
 
 static_assert (sizeof (page_header_t) == LEAF_HEADER_BYTES, "the header is read as a struct");
 
@@ -154,7 +154,7 @@ bool page_erase_unused (bytes_t page, uint8_t *copy)
     bool found = false;
     for (size_t at = 0, size; at < unused.size; at += size) {
         const uint8_t *piece = unused.data + at;
-        size = MIN (sizeof zeros, unused.size - at);
+        size = MIN_OF (sizeof zeros, unused.size - at);
         if (memcmp (piece, zeros, size) == 0)
             continue;
         size_t behind = page.size - (size_t) (piece - page.data) - size;

@@ -10,7 +10,6 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
-#include <sys/param.h>
 #include <sys/vfs.h>
 #include <unistd.h>
 
@@ -20,6 +19,7 @@
 #include "store/bdb/log/log_files.h"
 #include "store/bdb/log/log_walk.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "store/file_limit.h"
 #include "store/folder.h"
 
@@ -49,10 +49,10 @@ static int s_each_cached (int file, cached_fn *visit, void *argument)
     int error = size < 0 ? errno : 0;
     for (off_t at = 0; at < size && !error; at += WINDOW_PAGES * page) {
         unsigned char cached[WINDOW_PAGES] = {0};
-        const off_t pages = MIN (WINDOW_PAGES, (size - at + page - 1) / page);
+        const off_t pages = MIN_OF (WINDOW_PAGES, (size - at + page - 1) / page);
         s_look (file, at, (size_t) pages, cached);
         for (off_t first = 0, end = 0; first < pages && !error;
-             first = end = MAX (end, first + 1)) {
+             first = end = MAX_OF (end, first + 1)) {
             while (end < pages && cached[end] & 1 && (size_t) ((end - first) * page) < PIECE_BYTES)
                 end++;
             if (end > first)
@@ -100,7 +100,7 @@ static int s_punch_unplaced (const char *folder, const char *name)
         for (off_t block = (off_t) extent.fe_logical; block < end && !error; block += page)
             if (pread (file, &(char){0}, 1, block) < 0 && errno == EIO &&
                 fallocate (file, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, block,
-                           MIN (page, end - block)))
+                           MIN_OF (page, end - block)))
                 error = errno;
     }
     close (file);
@@ -209,7 +209,7 @@ static int s_drop_log_file (const char *folder, lsn_t durable)
     if (file < 0)
         return errno;
     int error = s_each_cached (file, s_note_end, &end);
-    size_t size = (size_t) MIN (MAX (end - from, 0), (off_t) LOG_FILES_BYTES);
+    size_t size = (size_t) MIN_OF (MAX_OF (end - from, 0), (off_t) LOG_FILES_BYTES);
     uint8_t *tail = memory_resize (NULL, size + 1, 1);
     ssize_t got = pread (file, tail, size, from); /* Without it, the disk's records count. */
     if (!error)

@@ -3,10 +3,10 @@
 
 #include <assert.h>
 #include <stdlib.h>
-#include <sys/param.h>
 #include <zdict.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 constexpr unsigned SAMPLE_STRIDE = 8; /* Neighbours in an import are too much alike. */
 constexpr unsigned SAMPLES_COUNT = 256;
@@ -46,7 +46,7 @@ void dictionary_sample (dictionary_t *self, bytes_t value)
 {
     if (self->for_decoder || self->count == SAMPLES_COUNT || self->offered++ % SAMPLE_STRIDE != 0)
         return;
-    size_t size = MIN (value.size, SAMPLE_MAX_BYTES);
+    size_t size = MIN_OF (value.size, SAMPLE_MAX_BYTES);
     self->sizes[self->count++] = size;
     buffer_append (&self->samples, value.data, size);
 }
@@ -60,7 +60,7 @@ bool dictionary_train (dictionary_t *self)
         return false;
     bytes_t samples = buffer_take (&self->samples);
     uint8_t *content = memory_new (DICTIONARY_MAX_BYTES, 1);
-    size_t text_bytes = MIN (samples.size, DICTIONARY_MAX_BYTES);
+    size_t text_bytes = MIN_OF (samples.size, DICTIONARY_MAX_BYTES);
     size_t size = ZDICT_finalizeDictionary (
         content, DICTIONARY_MAX_BYTES, samples.data + samples.size - text_bytes, text_bytes,
         samples.data, self->sizes, SAMPLES_COUNT / 2,

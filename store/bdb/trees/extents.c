@@ -3,10 +3,10 @@
 
 #include <assert.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "messages/patch.h"
 #include "stub.h"
 
@@ -39,7 +39,7 @@ bool extents_has_tag (bytes_t entry)
 size_t extents_base_bytes (bytes_t entry)
 {
     size_t size = (size_t) bytes_read_number (entry.data + AT_BASE, 4);
-    return MIN (size, 2 * RECORD_MAX_BYTES);
+    return MIN_OF (size, 2 * RECORD_MAX_BYTES);
 }
 
 static size_t s_count (bytes_t entry)
@@ -148,7 +148,7 @@ static void s_copy (builder_t *self, cursor_t *cursor, size_t from, size_t size)
         cursor->start -= s_extent (cursor->entry, --cursor->index).size;
     for (size_t end = from + size; from < end;) {
         extent_t extent = s_extent (cursor->entry, cursor->index);
-        size_t until = MIN (end, cursor->start + extent.size);
+        size_t until = MIN_OF (end, cursor->start + extent.size);
         if (until > from) {
             s_add (self, (extent_t){extent.offset + from - cursor->start, until - from});
             from = until;
@@ -171,7 +171,7 @@ static bool s_pays (const builder_t *self)
 
 static bytes_t s_object (bytes_t record)
 {
-    size_t header = MIN (record.size, RECORD_HEADER_BYTES);
+    size_t header = MIN_OF (record.size, RECORD_HEADER_BYTES);
     return bytes_view (record.data + header, record.size - header);
 }
 
@@ -179,7 +179,8 @@ static bytes_t s_object (bytes_t record)
 static bool s_has_sample (bytes_t before, bytes_t after, size_t reach)
 {
     for (size_t third = 1; third <= 2 && reach >= RUN_MIN_BYTES; third++) {
-        size_t at = after.size / 3 * third, from = at - reach, end = MIN (at + reach, before.size);
+        size_t at = after.size / 3 * third, from = at - reach,
+               end = MIN_OF (at + reach, before.size);
         if (from < end && memmem (before.data + from, end - from, after.data + at, RUN_MIN_BYTES))
             return true;
     }

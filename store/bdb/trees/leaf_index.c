@@ -4,11 +4,11 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "store/bdb/io/vfs.h"
 #include "store/bdb/pages/page.h"
 
@@ -160,7 +160,7 @@ static bool s_take (guess_t *guess, bytes_t page, DBC *cursor, bytes_t key, DBT 
     size_t pair = guess->pair;
     if (!s_search (page, key, &pair, &value))
         return false;
-    uint32_t size = entry->flags & DB_DBT_PARTIAL ? MIN (entry->dlen, value.size) : value.size;
+    uint32_t size = entry->flags & DB_DBT_PARTIAL ? MIN_OF (entry->dlen, value.size) : value.size;
     if (size > entry->ulen)
         return false;
     if (size > 0)
@@ -197,7 +197,7 @@ static int s_try (guess_t *guess, DBC *cursor, bytes_t key, DBT *entry)
 static bool s_is_calm (leaf_index_t *self)
 {
     unsigned pages_read = vfs_pages_read ();
-    self->calm = pages_read == self->pages_read ? MIN (self->calm + 1, CALM_READS) : 0;
+    self->calm = pages_read == self->pages_read ? MIN_OF (self->calm + 1, CALM_READS) : 0;
     self->pages_read = pages_read;
     return self->calm == CALM_READS;
 }

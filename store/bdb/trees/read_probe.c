@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "messages/minmax.h"
 #include "store/bdb/pages/page.h"
 #include "store/record.h"
 #include "stub.h"
@@ -42,7 +43,7 @@ static int s_page_put (const read_probe_t *self, uint8_t *page)
 static int s_probe_free_pages (const read_probe_t *self, size_t put_bytes)
 {
     size_t count = 1 + put_bytes / s_page_bytes (self);
-    count = count < FREE_PAGES_MAX ? count : FREE_PAGES_MAX;
+    count = MIN_OF (count, FREE_PAGES_MAX);
     readers_probe (self->readers, (read_ahead_t){.free_pages = (uint32_t) count - 1});
     int error = 0;
     for (uint32_t i = 0, number = 0; i <= count && !error && (i == 0 || number != 0); i++) {
@@ -170,7 +171,7 @@ typedef struct {
 static bool s_visit_one (void *argument, bytes_t key, bytes_t value)
 {
     scanning_t *scanning = argument;
-    scanning->size = key.size < sizeof scanning->last ? key.size : sizeof scanning->last;
+    scanning->size = MIN_OF (key.size, sizeof scanning->last);
     memcpy (scanning->last, key.data, scanning->size);
     return scanning->visit (scanning->argument, key, value);
 }

@@ -9,6 +9,7 @@
 
 #include "messages/bytes.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t ROOM_BYTES_MIN = 4096;
 constexpr uint64_t ROOM_BYTES_KEPT = 1024 * 1024; /* a buffer that grew past this is not kept */
@@ -23,7 +24,7 @@ static inline void room_grow (room_t *room, size_t min)
 {
     if (room->capacity >= min)
         return;
-    room->capacity = min > ROOM_BYTES_MIN ? min : ROOM_BYTES_MIN;
+    room->capacity = MAX_OF (min, ROOM_BYTES_MIN);
     room->data = memory_resize (room->data, room->capacity, 1);
 }
 

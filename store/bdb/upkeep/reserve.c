@@ -2,6 +2,7 @@
 #include "reserve.h"
 
 #include "messages/limits.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t LOG_BYTES_MIN = 1024 * 1024;
 
@@ -13,11 +14,11 @@ constexpr uint64_t ESTIMATED_BYTES = 64 << 20;
 
 uint64_t reserve_bytes (uint64_t waiting, uint64_t grown, uint64_t cache_bytes)
 {
-    uint64_t used = waiting > grown ? waiting : grown;
-    used = used > ESTIMATED_BYTES ? used : ESTIMATED_BYTES;
+    uint64_t used = MAX_OF (waiting, grown);
+    used = MAX_OF (used, ESTIMATED_BYTES);
     uint64_t pages = waiting * RESERVE_PAGES_SHARE;
-    uint64_t max = (used < cache_bytes ? used : cache_bytes) / 100 * CACHE_PERCENT;
-    return LIMIT_DISK_RESERVE_BYTES + (pages < max ? pages : max);
+    uint64_t max = MIN_OF (used, cache_bytes) / 100 * CACHE_PERCENT;
+    return LIMIT_DISK_RESERVE_BYTES + MIN_OF (pages, max);
 }
 
 /*  Half of the space above the reserve is for this checkpoint's pages, and half for the writes that
@@ -29,7 +30,7 @@ uint64_t reserve_log_bytes (uint64_t max, uint64_t free_bytes)
     uint64_t bytes = room / (2 * RESERVE_PAGES_SHARE);
     if (bytes < LOG_BYTES_MIN)
         bytes = LOG_BYTES_MIN;
-    return bytes < max ? bytes : max;
+    return MIN_OF (bytes, max);
 }
 
 bool reserve_awaits (uint64_t reserve, uint64_t older, uint64_t free_bytes)

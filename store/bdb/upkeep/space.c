@@ -6,6 +6,7 @@
 #include "store/folder.h"
 #include "store/bdb/log/log_files.h"
 #include "messages/limits.h"
+#include "messages/minmax.h"
 #include "store/bdb/pages/page.h"
 
 constexpr uint64_t SPARE_BYTES_MAX = 1 << 20; /* bounds the walk over the free pages */
@@ -30,11 +31,6 @@ uint64_t space_database_bytes (DB *db)
 static uint64_t s_less (uint64_t bytes, uint64_t taken)
 {
     return bytes > taken ? bytes - taken : 0;
-}
-
-static uint64_t s_min (uint64_t one, uint64_t other)
-{
-    return one < other ? one : other;
 }
 
 static uint64_t s_size (const space_t *self)
@@ -65,7 +61,7 @@ uint64_t space_left (const space_t *self, uint64_t reserve)
                 s_less (space_database_bytes (db), (uint64_t) status.st_blocks * BLOCK_BYTES);
     }
     /* On a file system that compresses, written pages have no blocks either. */
-    unwritten = s_min (unwritten, reserve - LIMIT_DISK_RESERVE_BYTES);
+    unwritten = MIN_OF (unwritten, reserve - LIMIT_DISK_RESERVE_BYTES);
     return s_less (folder_free_share (self->folder, self->sharers), unwritten);
 }
 
@@ -99,7 +95,7 @@ int space_spare (space_t *self, uint64_t reserve, uint64_t *bytes)
         return error;
     uint64_t room = space_left (self, reserve) + log;
     /* The files may also grow again by what they have given back, but not into the reserve. */
-    uint64_t regrown = s_min (self->peak_bytes - size, s_less (room, LIMIT_DISK_RESERVE_BYTES));
-    *bytes = s_min (s_min (freed + regrown, s_less (room, LOG_ROOM_BYTES)), SPARE_BYTES_MAX);
+    uint64_t regrown = MIN_OF (self->peak_bytes - size, s_less (room, LIMIT_DISK_RESERVE_BYTES));
+    *bytes = MIN_OF (MIN_OF (freed + regrown, s_less (room, LOG_ROOM_BYTES)), SPARE_BYTES_MAX);
     return 0;
 }

@@ -4,6 +4,7 @@
 
 #include "actors/antientropy/cleanup.h"
 #include "core/capabilities.h"
+#include "messages/minmax.h"
 
 #define COUNT 100u
 #define SLICE 16u /* records that are deleted at once */
@@ -56,8 +57,8 @@ static message_t *s_discard (rig_t *rig, const discard_t *discard)
     message_t *reply = message_new (MESSAGE_discard_reply);
     if (s_concerns (rig, discard->partition))
         count = 0; /* it has come back */
-    size_t max = discard->limit < SLICE ? discard->limit : SLICE;
-    size_t slice = count < max ? count : max;
+    size_t max = MIN_OF (discard->limit, SLICE);
+    size_t slice = MIN_OF (count, max);
     for (size_t i = first; i < first + slice; i++) {
         merkle_toggle (&node->merkle, discard->partition, node->items[i].hash,
                        hash_bytes (node->items[i].state));

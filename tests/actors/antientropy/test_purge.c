@@ -1,6 +1,7 @@
 /*  test_purge.c - the steps of a purge: their receivers, order and waits, and when a purge stops.
  */
 #include "antientropy_rig.h"
+#include "messages/minmax.h"
 
 #include <inttypes.h>
 
@@ -323,7 +324,7 @@ static message_t *s_find_backlog (backlog_t *self, const list_tombstones_t *quer
     list_tombstones_reply_t *reply = &message->list_tombstones_reply;
     bool in_vain = self->passed < self->objected;
     uint64_t left = in_vain ? self->objected - self->passed : self->due;
-    size_t count = left < LIMIT_PURGE_COUNT ? left : LIMIT_PURGE_COUNT;
+    size_t count = MIN_OF (left, LIMIT_PURGE_COUNT);
     *reply =
         (list_tombstones_reply_t){.request = query->request,
                                   .entries = {memory_new (count, sizeof (purge_entry_t)), count},

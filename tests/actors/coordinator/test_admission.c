@@ -2,6 +2,7 @@
 #include "coordinator_rig.h"
 
 #include "actors/coordinator/load/admission.h"
+#include "messages/minmax.h"
 
 #define COUNT_MAX 4096u
 
@@ -27,7 +28,7 @@ static void s_run (queue_t *self, uint64_t for_us, unsigned each_us, unsigned ev
             self->free_us += each_us;
             uint64_t took_us = self->free_us - self->began_us[self->first];
             admission_note (&self->admission, took_us);
-            self->longest_us = took_us > self->longest_us ? took_us : self->longest_us;
+            self->longest_us = MAX_OF (took_us, self->longest_us);
             self->first = (self->first + 1) % COUNT_MAX;
             self->count--;
         }

@@ -2,10 +2,10 @@
 #include "coordinator_rig.h"
 
 #include <stdio.h>
-#include <sys/param.h>
 
 #include "core/key/counter_mark.h"
 #include "core/key/key_expiry.h"
+#include "messages/minmax.h"
 
 #define FIELDS_COUNT 400u
 #define ACTOR 10u
@@ -383,7 +383,7 @@ static void s_check_ranks (const rank_span_t *span, const get_reply_t *got, byte
         members[i] = (ranked_t){score_sum (value, field->count), field->name};
     }
     qsort (members, all.fields.count, sizeof *members, score_compare);
-    size_t first = (size_t) span->first, end = MIN ((size_t) span->last + 1, all.fields.count);
+    size_t first = (size_t) span->first, end = MIN_OF ((size_t) span->last + 1, all.fields.count);
     cr_assert_eq (got->fields.count, end > first ? end - first : 0);
     for (size_t i = 0; i < got->fields.count; i++) {
         const field_values_t *field = &got->fields.items[i];

@@ -4,6 +4,7 @@
 #include "tests/core/drive.h"
 
 #include "actors/coordinator/quorum.h"
+#include "messages/minmax.h"
 
 /*  A ring of 4 partitions and `members` nodes. `unreachable` has a bit for each unreachable
  *  node. */
@@ -177,7 +178,7 @@ Test (quorum, what_is_available_are_owners_and_who_can_stand_in_for_them)
             quorum_t quorum = {0};
             quorum_init (&quorum, ring, 0, 0);
             cr_assert_eq (quorum_available (&quorum, ring, true), owners);
-            size_t all = owners + (members - 3 < 3 - owners ? members - 3 : 3 - owners);
+            size_t all = owners + MIN_OF (members - 3, 3 - owners);
             cr_assert_eq (quorum_available (&quorum, ring, false), all, "%zu members, down %x",
                           members, down);
             ring_destroy (&ring);

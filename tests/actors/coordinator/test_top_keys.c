@@ -4,6 +4,7 @@
 
 #include "actors/coordinator/reports/top_keys.h"
 #include "core/hash.h"
+#include "messages/minmax.h"
 
 static top_keys_t s_top;
 
@@ -21,8 +22,8 @@ static top_key_t s_max (size_t *busy)
     *busy = 0;
     for (size_t i = 0; i < list.count; i++) {
         *busy += list.items[i].rate > 0;
-        max.rate = list.items[i].rate > max.rate ? list.items[i].rate : max.rate;
-        max.bytes = list.items[i].bytes > max.bytes ? list.items[i].bytes : max.bytes;
+        max.rate = MAX_OF (list.items[i].rate, max.rate);
+        max.bytes = MAX_OF (list.items[i].bytes, max.bytes);
     }
     free (list.items);
     return max;

@@ -10,6 +10,7 @@
 
 #include "actors/gossip/hello.h"
 #include "actors/gossip/gossip_state.h"
+#include "messages/minmax.h"
 #include "tests/core/drive.h"
 
 #define MESH_NODES 7
@@ -487,7 +488,7 @@ static inline void mesh_run (mesh_t *self, uint64_t us)
             }
         if (at_us > until_us)
             break;
-        self->now_us = at_us > self->now_us ? at_us : self->now_us;
+        self->now_us = MAX_OF (at_us, self->now_us);
         if (waker != NULL) {
             mesh_step (self, waker, (event_t) {.kind = EVENT_TICK});
             continue;

@@ -2,6 +2,7 @@
  */
 #include "mesh.h"
 
+#include "messages/minmax.h"
 #include "messages/request.h"
 
 Test (bootstrap, three_nodes_in_any_order)
@@ -169,7 +170,7 @@ Test (bootstrap, two_empty_clusters_become_one)
     uint64_t one = mesh_ring (&mesh, 0)->identity.cluster,
              two = mesh_ring (&mesh, 1)->identity.cluster;
     cr_assert (mesh_settle (&mesh, 0, 2, 120 * SECOND));
-    cr_assert_eq (mesh_ring (&mesh, 0)->identity.cluster, one < two ? one : two);
+    cr_assert_eq (mesh_ring (&mesh, 0)->identity.cluster, MIN_OF (one, two));
     mesh_close (&mesh);
 }
 

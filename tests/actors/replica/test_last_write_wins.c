@@ -3,6 +3,7 @@
  */
 #include "replica_rig.h"
 #include "core/hlc.h"
+#include "messages/minmax.h"
 
 /* ---- states ---- */
 
@@ -56,7 +57,7 @@ static void s_write (world_t *world)
     write_t write = {.context = &client->context,
                      .value = bytes_view (&value, remove ? 0 : 1),
                      .dot = {.actor = 1 + home, .counter = ++world->counter},
-                     .hlc = hlc_next (wall_ms, seen > client->hlc ? seen : client->hlc),
+                     .hlc = hlc_next (wall_ms, MAX_OF (seen, client->hlc)),
                      .flags = remove ? SIBLING_LATEST | SIBLING_DELETED : SIBLING_LATEST};
     object_t result;
     context_t reply;

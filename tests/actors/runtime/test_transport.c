@@ -2,6 +2,7 @@
 #include "transport_rig.h"
 
 #include "actors/runtime/net/fragments.h"
+#include "messages/minmax.h"
 
 /*  Node 1's coordinator, and node 2's replica with its ROUTER. */
 typedef struct {
@@ -301,7 +302,7 @@ static message_t *s_state (message_type_t type, size_t size)
     message_t *message = message_new (type);
     uint8_t *data = memory_new (1, size);
     for (size_t i = 0; i < size; i += 1000)
-        memset (data + i, (int) (i / 1000), size - i < 1000 ? size - i : 1000);
+        memset (data + i, (int) (i / 1000), MIN_OF (size - i, 1000));
     bytes_t state = bytes_own (data, size);
     if (type == MESSAGE_replicate) {
         message->replicate.key = bytes_copy ("key", 3);

@@ -6,6 +6,7 @@
 #include "actors/runtime/config/config.h"
 #include "actors/runtime/config/zpl.h"
 #include "core/rng.h"
+#include "messages/minmax.h"
 
 #include <criterion/criterion.h>
 #include <czmq.h>
@@ -130,7 +131,7 @@ static size_t s_damage (rng_t *rng, char *text, size_t size)
     static const char letters[] = " \t\n\r\v#=\"'/ax0\\\x7f\x80\xff    ====\0";
     for (size_t i = 1 + rng_below (rng, 4); i > 0 && size > 0; i--) {
         size_t at = rng_below (rng, size), span = 1 + rng_below (rng, rng_below (rng, 8) ? 4 : 60);
-        span = span < size - at ? span : size - at;
+        span = MIN_OF (span, size - at);
         switch (rng_below (rng, 4)) {
         case 0: text[at] = letters[rng_below (rng, sizeof letters - 1)]; break;
         case 1: text[at] = (char) rng_next (rng); break;

@@ -4,10 +4,10 @@
 #include <criterion/criterion.h>
 #include <inttypes.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "client/process.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 typedef struct packet {
     struct packet *next;
@@ -88,8 +88,8 @@ uint64_t model_event_ms (const zmtp_t *self)
         return UINT64_MAX;
     if (self->connection_id != 0 && self->node->dead)
         return 0;
-    return MIN (self->replies ? self->replies->at_ms : UINT64_MAX,
-                self->hang_up_ms ? self->hang_up_ms : UINT64_MAX);
+    return MIN_OF (self->replies ? self->replies->at_ms : UINT64_MAX,
+                   self->hang_up_ms ? self->hang_up_ms : UINT64_MAX);
 }
 
 int zmtp_receive (zmtp_t *self, bytes_t *body)
@@ -209,7 +209,7 @@ static void s_serve (zmtp_t *self, const request_t *request)
         if (!puts && (!s_ticket (request) || (task->ticket && task->ticket != s_ticket (request))))
             cr_assert_fail ("seed %" PRIu64 ": an add can count twice", model.seed);
         task->ticket = s_ticket (request);
-        task->stored_ms = MAX (task->stored_ms, read_ms);
+        task->stored_ms = MAX_OF (task->stored_ms, read_ms);
     }
     const char *status = act == REFUSES  ? "unavailable"
                          : act == SHEDS  ? "overloaded"
@@ -218,7 +218,7 @@ static void s_serve (zmtp_t *self, const request_t *request)
                                          : "timeout";
     uint64_t at_ms = read_ms + (act == ANSWERS_LATE ? LATE_MS : 1 + node->work_ms);
     if (node->gap_ms > 0)
-        at_ms = node->free_ms = MAX (at_ms, node->free_ms + node->gap_ms);
+        at_ms = node->free_ms = MAX_OF (at_ms, node->free_ms + node->gap_ms);
     if (act == HANGS_UP && !self->hang_up_ms)
         self->hang_up_ms = read_ms;
     if (act != HANGS_UP && act != SWALLOWS)

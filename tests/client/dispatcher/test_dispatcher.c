@@ -6,9 +6,9 @@
 #include <criterion/criterion.h>
 #include <inttypes.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "client/routing/health_check.h"
+#include "messages/minmax.h"
 #include "model_nodes.h"
 
 /* ---- the caller ---- */
@@ -90,13 +90,13 @@ static void s_run (uint64_t until_ms)
                                                    : dispatcher_pending (model.dispatcher) > 0;) {
         struct pollfd items[2 * NODES];
         size_t count = dispatcher_poll (model.dispatcher, items);
-        uint64_t next_ms = MIN (until_ms, dispatcher_due_ms (model.dispatcher));
+        uint64_t next_ms = MIN_OF (until_ms, dispatcher_due_ms (model.dispatcher));
         for (size_t i = 0; i < count; i++)
-            next_ms = MIN (next_ms, model_event_ms (model.client->links[i].zmtp));
+            next_ms = MIN_OF (next_ms, model_event_ms (model.client->links[i].zmtp));
         spins = next_ms > model.now_ms ? 0 : spins + 1;
         if (next_ms == UINT64_MAX || spins > 10)
             cr_assert_fail ("seed %" PRIu64 ": the loop sleeps for ever, or spins", model.seed);
-        model.now_ms = MAX (model.now_ms, next_ms);
+        model.now_ms = MAX_OF (model.now_ms, next_ms);
         for (size_t i = 0; i < count; i++)
             items[i].revents =
                 model_event_ms (model.client->links[i].zmtp) <= model.now_ms ? POLLIN : 0;

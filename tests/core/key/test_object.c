@@ -11,6 +11,7 @@
 #include "core/key/object.h"
 #include "core/rng.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 #define ACTORS 3u
 #define COUNTERS 4u
@@ -177,7 +178,7 @@ Test (object, merge_takes_the_later_fate_of_each_dot)
         object_merge (&a, &b, &merged);
         for (unsigned bit = 0; bit < DOTS; bit++) {
             fate_t x = s_fate (&a, s_dot (bit)), y = s_fate (&b, s_dot (bit));
-            cr_assert_eq (s_fate (&merged, s_dot (bit)), x > y ? x : y);
+            cr_assert_eq (s_fate (&merged, s_dot (bit)), MAX_OF (x, y));
         }
         for (size_t at = 0; at < merged.siblings.count; at++) {
             dot_t dot = merged.siblings.items[at].dot;

@@ -4,6 +4,7 @@
 #include "core/key/key_expiry.h"
 #include "core/key/paxos.h"
 #include "core/key/witness.h"
+#include "messages/minmax.h"
 
 /*  Makes `count` revisions, numbered from 1. Revision i is of the write 100 + i. */
 static bytes_t s_revisions (uint64_t count)
@@ -142,7 +143,7 @@ Test (paxos, a_base_has_a_proposal_only_if_that_is_newer_than_the_data)
         seen.proposal = bytes_lend (proposal);
         paxos_base (&seen, &base);
         cr_assert_eq (base.siblings.count, revision > 20 ? 2 : 1);
-        cr_assert_eq (revisions_last (base.revisions), revision > 20 ? revision : 20);
+        cr_assert_eq (revisions_last (base.revisions), MAX_OF (revision, 20));
         object_clear (&base);
         object_clear (&seen);
         bytes_clear (&proposal);

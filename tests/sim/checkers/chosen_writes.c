@@ -4,6 +4,7 @@
 #include "core/hash.h"
 #include "core/key/paxos.h"
 #include "core/vote_rule.h"
+#include "messages/minmax.h"
 #include "simulator/checkers/inventory.h"
 #include "simulator/checkers/membership.h"
 #include "simulator/checkers/slot_table.h"
@@ -124,8 +125,7 @@ void chosen_writes_unavailable (sim_t *sim, const node_t *node, unsigned key, ui
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         uint64_t there_us = sim->links[node->index][i].dead_until_us;
         uint64_t back_us = sim->links[i][node->index].dead_until_us;
-        if (there_us + back_us > 0 &&
-            (there_us > back_us ? there_us : back_us) + MENDED_US > sent_us)
+        if (there_us + back_us > 0 && MAX_OF (there_us, back_us) + MENDED_US > sent_us)
             reached &= ~(1u << sim->nodes[i].region);
     }
     char text[32];

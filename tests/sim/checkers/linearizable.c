@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "chosen_writes.h"
+#include "messages/minmax.h"
 #include "simulator/checkers/exemptions.h"
 #include "simulator/checkers/hooks.h"
 #include "simulator/checkers/lost_disks.h"
@@ -201,7 +202,7 @@ void linearizable_read (sim_t *sim, unsigned key, const lock_view_t *view, bool 
         s_note_missed (self, view);
         s_note_told (sim, self, view);
     }
-    self->reported = view->revision > self->reported ? view->revision : self->reported;
+    self->reported = MAX_OF (view->revision, self->reported);
 }
 
 void linearizable_tried (sim_t *sim, unsigned key, unsigned number)
@@ -232,7 +233,7 @@ void linearizable_acked (sim_t *sim, unsigned key, unsigned number, uint64_t rev
     s_note_once (sim, &write->acked_us);
     write->revision = revision;
     s_check_effect (sim, key, number);
-    self->reported = revision > self->reported ? revision : self->reported;
+    self->reported = MAX_OF (revision, self->reported);
 }
 
 void linearizable_refused (sim_t *sim, unsigned key, unsigned number)

@@ -3,7 +3,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "chosen_writes.h"
 #include "core/hash.h"
@@ -11,6 +10,7 @@
 #include "core/key/key_expiry.h"
 #include "core/key/paxos.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "simulator/checkers/hooks.h"
 #include "simulator/checkers/inventory.h"
 #include "simulator/checkers/lost_disks.h"
@@ -300,7 +300,7 @@ static unsigned s_effects (const redis_key_t *key, const redis_command_t *comman
     if (!s_is_plain_write (command))
         return 1;
     if (!s_is_renewal (command))
-        return MIN (command->mints, EFFECTS_MAX);
+        return MIN_OF (command->mints, EFFECTS_MAX);
     if (one_redis_is_emptied (command))
         return 2;
     return command->mints > 1 && s_overlaps_write (key, command) ? 2 : 1;
@@ -556,7 +556,7 @@ static void s_note_dry_mint (sim_t *sim, const mint_t *mint)
     if (number >= REDIS_KEYS_COUNT || object_decode (mint->found, &base) != 0)
         return;
     redis_key_t *key = &one_redis_history (sim)->keys[number];
-    bool expired = MIN (key_expiry_first (&base), key_expiry_time (&base)) <= mint->looked_ms;
+    bool expired = MIN_OF (key_expiry_first (&base), key_expiry_time (&base)) <= mint->looked_ms;
     for (redis_command_t *one = key->commands; one < key->commands + key->count; one++)
         one->met_expiry |= expired && one->outcome == REDIS_UNSURE;
     object_clear (&base);

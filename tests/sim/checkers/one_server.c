@@ -1,15 +1,11 @@
 /*  one_server.c - see one_server.h. */
 #include "one_server.h"
 
+#include "messages/minmax.h"
 #include "simulator/checkers/exemptions.h"
 #include "simulator/clocks.h"
 
 constexpr uint64_t APART_US = 2'000; /* writes that are so far apart have different times */
-
-static uint64_t s_min (uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
 
 /*  The item's own end; 0: the server does not have it. */
 static uint64_t s_ends (const shop_server_t *self, unsigned field, unsigned number)
@@ -30,7 +26,7 @@ static uint64_t s_last (const shop_server_t *self, unsigned fields)
 
 static bool s_is_over (const shop_server_t *self, uint64_t wall_ms)
 {
-    return self->end_ms != SHOP_NEVER && s_min (self->end_ms, s_last (self, SHOP_ALL)) <= wall_ms;
+    return self->end_ms != SHOP_NEVER && MIN_OF (self->end_ms, s_last (self, SHOP_ALL)) <= wall_ms;
 }
 
 /*  Whether an item of these fields ends after `from_ms`, and by `to_ms`. */
@@ -124,7 +120,7 @@ void one_server_write (sim_t *sim, shop_key_t *key, const shop_write_t *write,
     uint64_t wall_ms = mint->wall_ms;
     self->left = !s_can_follow (sim, key, write, mint);
     bool renews = write->op == OP_EXPIRE || write->op == OP_PERSIST;
-    if (renews && !self->left && s_min (s_last (self, SHOP_ALL), self->end_ms) <= wall_ms)
+    if (renews && !self->left && MIN_OF (s_last (self, SHOP_ALL), self->end_ms) <= wall_ms)
         sim_fail (sim, "key-end", "write %u renews key-%u, which one server does not have",
                   write->id[1], write->id[0]);
     bool expired = self->end_ms <= wall_ms || write->basis.expired;
@@ -190,7 +186,7 @@ static void s_compare_field (sim_t *sim, const shop_read_t *read, unsigned field
     const call_t *attempt = &sim->history.attempts[read->attempt];
     const shop_key_t *key = shop_history_key (sim, attempt->key);
     for (unsigned i = 0; i < key->count; i++) {
-        uint64_t ends_ms = s_min (s_ends (&key->server, field, i), key->server.end_ms);
+        uint64_t ends_ms = MIN_OF (s_ends (&key->server, field, i), key->server.end_ms);
         uint64_t told_ms = read->ends_ms[field][i];
         bool shown = read->basis.shown.of[field] >> i & 1;
         bool passed_over = !shown && attempt->newest && (key->writes[i].puts >> field & 1);
@@ -218,7 +214,7 @@ void one_server_read (sim_t *sim, shop_read_t *read)
     for (unsigned field = 0; attempt->op == OP_GET && field < NAMES_FIELDS; field++)
         if (read->fields >> field & 1)
             s_compare_field (sim, read, field, wall_ms);
-    uint64_t ends_ms = s_min (s_last (self, read->fields), self->end_ms);
+    uint64_t ends_ms = MIN_OF (s_last (self, read->fields), self->end_ms);
     bool tells = (attempt->times || attempt->op == OP_TTL) && read->found && ends_ms != SHOP_NEVER;
     if (read->found != (ends_ms > wall_ms) || read->basis.ends_ms != (tells ? ends_ms : 0))
         sim_fail (sim, s_checker (self, !read->found),
@@ -241,7 +237,7 @@ void one_server_miss (sim_t *sim, uint32_t index)
     uint64_t wall_ms = clocks_reached_ms (sim);
     if ((attempt->strict || shop_history_knows_quorums (sim)) &&
         s_is_decided (sim, key, attempt->sent_us, wall_ms) &&
-        s_min (s_last (&key->server, SHOP_ALL), key->server.end_ms) > wall_ms)
+        MIN_OF (s_last (&key->server, SHOP_ALL), key->server.end_ms) > wall_ms)
         sim_fail (sim, "renewed", "attempt %u, a renewal, does not find key-%u before its end",
                   index + 1, attempt->key);
 }

@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "messages/minmax.h"
+
 #define VERB(name, uses, text) {uses, text},
 static const struct {
     unsigned uses;
@@ -199,7 +201,7 @@ static bool s_run_on_key (execution_t *self, const redis_step_t *step)
     case REDIS_PTTL: {
         int64_t min = key->expiry.min - self->when.max;
         if (expires)
-            s_say_between (self, min > 0 ? min : 0, key->expiry.max - self->when.min);
+            s_say_between (self, MAX_OF (min, 0), key->expiry.max - self->when.min);
         else
             s_say (self, exists ? -1 : -2);
         return true;

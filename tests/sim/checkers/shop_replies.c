@@ -4,6 +4,7 @@
 #include "blind_writes.h"
 #include "core/hash.h"
 #include "core/key/context.h"
+#include "messages/minmax.h"
 #include "one_server.h"
 #include "simulator/checkers/excuses.h"
 #include "simulator/checkers/exemptions.h"
@@ -183,8 +184,8 @@ static expiry_verdict_t s_weigh_expiries (const sim_t *sim, const shop_key_t *ke
             past ? EXPIRY_UNRELATED : s_weigh (&other->key_end, clocks_differ, written_ms);
         expiry_verdict_t of_value =
             applies ? s_weigh (&other->value_end, clocks_differ, 0) : EXPIRY_UNRELATED;
-        best = of_key > best ? of_key : best;
-        best = of_value > best ? of_value : best;
+        best = MAX_OF (of_key, best);
+        best = MAX_OF (of_value, best);
         inherited |= write->inherits_expiry && i < number && other->key_end.last_ms > written_ms &&
                      other->key_end.at_ms <= sim->wall_ms + sim->now_us / 1000;
     }

@@ -3,10 +3,10 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "messages/bundle.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "right_cluster.h"
 #include "simulator/network.h"
 #include "simulator/sick_node.h"
@@ -93,10 +93,10 @@ static uint64_t s_cut_us (const gateway_link_t *self)
     const sim_t *sim = self->gateway->sim;
     size_t here = self->gateway->site->index, there = self->node->index;
     uint64_t until_us =
-        MAX (sim->links[here][there].dead_until_us, sim->links[there][here].dead_until_us);
+        MAX_OF (sim->links[here][there].dead_until_us, sim->links[there][here].dead_until_us);
     if (here == there || sim->healed || until_us < sim->now_us)
         return 0;
-    return MIN (until_us - sim->now_us, 2 * (uint64_t) DEAD_US); /* Some cuts have no end. */
+    return MIN_OF (until_us - sim->now_us, 2 * (uint64_t) DEAD_US); /* Some cuts have no end. */
 }
 
 /*  Returns the time for one frame. If it is over DEAD_US, the connection breaks. */
@@ -137,7 +137,7 @@ static void s_connect (gateway_link_t *self)
     self->life = self->node->life;
     self->broken_us = UINT64_MAX;
     self->up_us = self->down_us = 0;
-    self->due_us = MAX (sim->now_us, self->node->paused_until_us);
+    self->due_us = MAX_OF (sim->now_us, self->node->paused_until_us);
     for (unsigned i = 0; i < HANDSHAKE_FRAMES; i++)
         self->due_us += s_travel_us (self);
     s_wake_at (self, self->due_us);
@@ -202,7 +202,7 @@ void gateway_link_send (gateway_link_t *self, bytes_t message)
     if (self->gateway->ends)
         return;
     uint64_t at_us = sim->now_us + s_travel_us (self);
-    self->up_us = MAX (self->up_us, at_us);
+    self->up_us = MAX_OF (self->up_us, at_us);
     if (sim->plan.uplink_bytes > 0)
         self->up_us += message.size * 1000000 / sim->plan.uplink_bytes;
     if (self->up_us >= self->broken_us)
@@ -272,7 +272,7 @@ void gateway_link_answer (sim_t *sim, const gateways_t *all, bytes_t connection,
     codec_clear (&error_reply_schema, &head);
     self->asked--;
     uint64_t at_us = sim->now_us + s_travel_us (self);
-    self->down_us = MAX (self->down_us, at_us);
+    self->down_us = MAX_OF (self->down_us, at_us);
     if (sim->plan.downlink_bytes > 0)
         self->down_us += frame.size * 1000000 / sim->plan.downlink_bytes;
     letter_t *letter = letter_new (ROLE_COORDINATOR);

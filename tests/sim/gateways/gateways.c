@@ -6,10 +6,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "gateway_link.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "right_cluster.h"
 #include "simulator/workload.h"
 
@@ -44,10 +44,10 @@ static void s_start (sim_gateway_t *self)
 {
     sim_t *sim = self->sim;
     char endpoints[GIVEN_MAX_COUNT * (LIMIT_ENDPOINT_BYTES + 1) + 1];
-    size_t size = 0, nodes = MIN (sim->plan.first_count, PLAN_NODES);
+    size_t size = 0, nodes = MIN_OF (sim->plan.first_count, PLAN_NODES);
     assert (nodes > 0);
     bool alone = rng_below (&self->rng, 4) == 0 || strstr (self->options, "--no-discovery");
-    size_t given = alone ? 1 : MIN (nodes, GIVEN_MAX_COUNT);
+    size_t given = alone ? 1 : MIN_OF (nodes, GIVEN_MAX_COUNT);
     for (size_t i = 0; i < nodes; i++) {
         size_t node = (self->index + i) % nodes;
         if (self->given != 0 ? (self->given >> node & 1) != 0 : i < given)
@@ -215,7 +215,7 @@ static void s_act (sim_t *sim, const action_t *action)
     }
     right_cluster_watch (self);
     uint64_t wait_us = 1000 * (uint64_t) self->all->program->pass (self);
-    s_set_alarm (self, sim->now_us + MAX (wait_us, PASS_US));
+    s_set_alarm (self, sim->now_us + MAX_OF (wait_us, PASS_US));
 }
 
 static void s_answer (sim_t *sim, bytes_t connection, bytes_t frame)

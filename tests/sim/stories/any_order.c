@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "actors/gossip/gossip_state.h"
+#include "messages/minmax.h"
 #include "scene.h"
 #include "simulator/checkers/membership.h"
 #include "simulator/checkers/one_machine.h"
@@ -211,7 +212,7 @@ static unsigned s_draw_replicas (any_order_t *self)
 {
     uint64_t min = self->sim->plan.regions_count > 0 ? 0 : 1;
     uint64_t n = scenario_between (&self->rng, min, MAX_REPLICAS + 2);
-    return n < MAX_REPLICAS ? (unsigned) n : MAX_REPLICAS;
+    return (unsigned) MIN_OF (n, MAX_REPLICAS);
 }
 
 /*  Takes one step. Most joins and leaves go in the direction: up if the cluster `grows`. */

@@ -1,9 +1,8 @@
 /*  available.c - see available.h. */
 #include "available.h"
 
-#include <sys/param.h>
-
 #include "messages/absence.h"
+#include "messages/minmax.h"
 #include "simulator/checkers/slot_table.h"
 
 typedef struct {
@@ -40,7 +39,7 @@ static bool s_is_served (const sim_t *sim, reach_t reach, available_row_t row)
 
 available_row_t available_relax (available_row_t row)
 {
-    return row == AVAILABLE_COUNT ? AVAILABLE_WRITE : MIN (row, AVAILABLE_READ);
+    return row == AVAILABLE_COUNT ? AVAILABLE_WRITE : MIN_OF (row, AVAILABLE_READ);
 }
 
 void available_check_command (sim_t *sim, const node_t *site, available_row_t row,

@@ -4,9 +4,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "scene.h"
 #include "simulator/names.h"
 #include "tests/sim/checkers/one_redis.h"
@@ -91,7 +91,7 @@ static void s_close (sim_t *sim, visitor_t *client, int64_t number)
     if (self->rises && number < client->min + (client->purpose == WRITER))
         sim_fail (sim, "one-redis", "a client gets %" PRId64 " after another has got %" PRId64,
                   number, client->min);
-    self->highest = MAX (self->highest, number);
+    self->highest = MAX_OF (self->highest, number);
     if (client->purpose == JOB)
         self->last = number;
     s_release (sim, client);
@@ -189,7 +189,7 @@ static void s_plan (scenario_t *plan, void (*play) (sim_t *sim))
     plan->link_delay_us = 100;
     plan->link_jitter_us = 1000;
     plan->settings.timeout_ms = 1000;
-    plan->settings.value_bytes = MAX (plan->settings.value_bytes, 100);
+    plan->settings.value_bytes = MAX_OF (plan->settings.value_bytes, 100);
     plan->settings.large_bytes = 0;
 }
 
@@ -197,7 +197,7 @@ static void s_plan (scenario_t *plan, void (*play) (sim_t *sim))
 
 static uint64_t s_mean_ms (const replies_t *replies)
 {
-    return replies->waited_us / MAX (replies->count, 1) / MS_US;
+    return replies->waited_us / MAX_OF (replies->count, 1) / MS_US;
 }
 
 /*  Returns the buyers' mean wait. The intervals are those of readers; 0: there are none. */
@@ -241,7 +241,7 @@ static void s_play_readers (sim_t *sim)
         uint64_t readers_ms = s_mean_ms (&self->replies[READER]);
         sim_measure (
             sim, "shares-the-key",
-            checker_class_grade_cost (MAX (beside_ms, readers_ms), 2 * alone_ms, 6 * alone_ms),
+            checker_class_grade_cost (MAX_OF (beside_ms, readers_ms), 2 * alone_ms, 6 * alone_ms),
             WAITS, alone_ms, beside_ms, readers_ms);
     }
     s_end (sim);
@@ -302,7 +302,7 @@ static void s_play_ranking (sim_t *sim)
     uint64_t readers_ms = s_mean_ms (&self->replies[READER]);
     grade_t writers = checker_class_grade_cost (beside_ms, 3 * alone_ms, 9 * alone_ms);
     grade_t readers = checker_class_grade_cost (2 * readers_ms, beside_ms, 3 * beside_ms);
-    sim_measure (sim, "shares-the-key", MAX (writers, readers), WAITS, alone_ms, beside_ms,
+    sim_measure (sim, "shares-the-key", MAX_OF (writers, readers), WAITS, alone_ms, beside_ms,
                  readers_ms);
     s_end (sim);
 }
@@ -310,7 +310,7 @@ static void s_play_ranking (sim_t *sim)
 bool busy_key_ranking (scenario_t *plan)
 {
     s_plan (plan, s_play_ranking);
-    plan->settings.value_bytes = MAX (plan->settings.value_bytes, 100 * ITEMS_COUNT);
+    plan->settings.value_bytes = MAX_OF (plan->settings.value_bytes, 100 * ITEMS_COUNT);
     return true;
 }
 
@@ -393,7 +393,7 @@ static void s_play_rename (sim_t *sim)
     s_begin (sim, "renames", GATEWAYS_MAX_COUNT, sim->plan.seed % 2 == 0 ? "--no-discovery" : "");
     busy_key_t *self = s_self (sim);
     sim->plan.flush_us = flushes_us[(sim->plan.seed - 1) % 3];
-    self->apart_us = MAX (sim->plan.flush_us / 3, 4 * MS_US);
+    self->apart_us = MAX_OF (sim->plan.flush_us / 3, 4 * MS_US);
     for (uint32_t writers = 1; writers <= JOB_GATEWAY; writers++)
         s_drain_gateways (sim, writers);
     s_drain_natives (sim);

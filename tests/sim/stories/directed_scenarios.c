@@ -2,6 +2,7 @@
 #include "directed_scenarios.h"
 
 #include <string.h>
+#include "messages/minmax.h"
 #include "tests/sim/workloads/counter_clients.h"
 #include "tests/sim/workloads/shop_clients.h"
 #include "tests/sim/workloads/scenario_changes.h"
@@ -195,7 +196,7 @@ bool directed_folds (scenario_t *self)
     self->ops_count = self->ops_given ? self->ops_count : 400;
     self->mean_think_us = 25000000;
     self->rest_us = 0;
-    self->settings.partitions = self->settings.partitions > 4 ? 4 : self->settings.partitions;
+    self->settings.partitions = MIN_OF (self->settings.partitions, 4);
     self->settings.repair_s = rng_below (&rng, 2) ? 30 : 120;
     scenario_set_option (self, &shop_clients_workload, SHOP_RESETS, rng_below (&rng, 4) > 0);
     if (self->rate[FAULT_LOSS] > 50000)

@@ -8,6 +8,7 @@
 
 #include "plain_key.h"
 #include "scene.h"
+#include "messages/minmax.h"
 #include "simulator/checkers/inventory.h"
 #include "simulator/network.h"
 #include "simulator/sim_node.h"
@@ -112,8 +113,7 @@ static void s_compare_field (play_t *self, uint8_t number, const field_values_t 
             s_fail (self, "field %u lacks the value %s", number, text);
         else if (at < got->times.count)
             s_compare_end (self, got->times.items[at].ends,
-                           value->ends_ms < self->key->ends_ms ? value->ends_ms
-                                                               : self->key->ends_ms);
+                           MIN_OF (value->ends_ms, self->key->ends_ms));
     }
     s_compare (self, "the count", got->count, summed ? 0 : field->count);
 }

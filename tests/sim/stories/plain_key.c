@@ -3,6 +3,8 @@
 
 #include <assert.h>
 
+#include "messages/minmax.h"
+
 void plain_key_pass (plain_key_t *self, uint64_t now_ms)
 {
     for (plain_field_t *field = self->fields; field < self->fields + NAMES_FIELDS; field++) {
@@ -82,7 +84,7 @@ uint64_t plain_key_field_ends (const plain_key_t *self, uint8_t field)
 {
     const plain_field_t *its = &self->fields[field];
     uint64_t own_ms = its->has_counter ? PLAIN_NEVER : s_values_end (its);
-    return own_ms < self->ends_ms ? own_ms : self->ends_ms;
+    return MIN_OF (own_ms, self->ends_ms);
 }
 
 uint64_t plain_key_ends (const plain_key_t *self)

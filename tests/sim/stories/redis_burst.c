@@ -3,10 +3,10 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "burst.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "simulator/names.h"
 #include "simulator/settle.h"
 #include "simulator/workload.h"
@@ -151,7 +151,7 @@ static uint32_t s_play_pool (sim_t *sim)
     size = self->workers;
     s_watch (sim, 2 * SECOND_US);
     /* A refused worker tries again at once, so the failures do not say how bad a miss is. */
-    grade_t miss = MAX (GRADE_MISSED, checker_class_grade_rate (self->served / 2, capacity));
+    grade_t miss = MAX_OF (GRADE_MISSED, checker_class_grade_rate (self->served / 2, capacity));
     sim_measure (sim, "no-overload", self->failed == 0 ? GRADE_MET : miss,
                  "%u commands of %u workers fail, and %u are served", self->failed, size,
                  self->served);

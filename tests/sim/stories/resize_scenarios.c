@@ -1,6 +1,7 @@
 /*  resize_scenarios.c - see resize_scenarios.h. */
 #include "resize_scenarios.h"
 
+#include "messages/minmax.h"
 #include "tests/sim/workloads/counter_clients.h"
 #include "tests/sim/workloads/region_operator.h"
 #include "tests/sim/workloads/scenario_changes.h"
@@ -45,8 +46,7 @@ void resize_scenarios_replicas (scenario_t *self)
     for (uint64_t min = scenario_between (&rng, 3, 5);
          self->first_count < min && self->nodes_count < PLAN_NODES; self->first_count++)
         self->nodes_count++;
-    self->settings.n =
-        (uint8_t) scenario_between (&rng, 3, self->first_count < 5 ? self->first_count : 5);
+    self->settings.n = (uint8_t) scenario_between (&rng, 3, MIN_OF (self->first_count, 5));
     s_allow_changes (self);
     self->first_n = (uint8_t) scenario_between (&rng, self->min_n, 3);
     if (!scenario_calm (self) && rng_below (&rng, 2)) /* steps and requests overlap */

@@ -4,10 +4,10 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "burst.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "simulator/checkers/replies.h"
 #include "simulator/names.h"
 #include "simulator/settle.h"
@@ -177,7 +177,7 @@ static uint32_t s_largest_share (const sim_t *sim, uint32_t bytes)
         uint64_t owned = 0;
         for (size_t k = 0; k < slots; k++)
             owned += sim->observed.now[k].owner == sim->observed.nodes[i];
-        max = owned > max ? owned : max;
+        max = MAX_OF (owned, max);
     }
     assert (max > 0);
     return (uint32_t) (bytes * max / slots);
@@ -200,7 +200,7 @@ static void s_limit (sim_t *sim)
         plan->uplink_bytes = bytes / GATEWAYS_COUNT;
     else {
         plan->on[FAULT_SLOW_LINK] = true;
-        plan->link_bytes = MAX (3 * share, (uint32_t) (plan->nodes_count * MEMBER_LINK_BYTES));
+        plan->link_bytes = MAX_OF (3 * share, (uint32_t) (plan->nodes_count * MEMBER_LINK_BYTES));
         plan->queue_bytes = LIMIT_PEER_BYTES;
     }
 }
@@ -219,7 +219,7 @@ static uint32_t s_measure_capacity (sim_t *sim)
     self->patient = false;
     /* Of a large write, the value is nearly all. So waste cannot lower the measure by much. */
     uint32_t min = self->size > 0 ? s_sizes[self->size].rate * BUSY_PERCENT / 100 : 0;
-    return capacity > min ? capacity : min;
+    return MAX_OF (capacity, min);
 }
 
 static void s_check_status (sim_t *sim)

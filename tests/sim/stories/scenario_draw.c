@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "messages/minmax.h"
 #include "tests/sim/workloads/cluster_merge.h"
 #include "tests/sim/workloads/scenario_changes.h"
 
@@ -34,7 +35,7 @@ static void s_draw_settings (scenario_t *self, rng_t *rng)
     settings->weight = 1.0;
     settings->partitions = PICK (rng, 1, 4, 4, 4, 4, 16, 16, 128);
     settings->n = (uint8_t) PICK (rng, 1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 4, 5, 6, 7);
-    uint8_t reach = settings->n < self->nodes_count ? settings->n : (uint8_t) self->nodes_count;
+    uint8_t reach = (uint8_t) MIN_OF (settings->n, self->nodes_count);
     settings->r = (uint8_t) scenario_between (rng, 1, reach);
     settings->w = (uint8_t) scenario_between (rng, 1, reach);
     if (reach == 3 && rng_below (rng, 2))

@@ -4,9 +4,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "redis_requests.h"
 #include "scenario_changes.h"
 #include "side_requests.h"
@@ -256,7 +256,7 @@ static bool s_is_calm (const scenario_t *plan)
         nodes -= kind == RECONFIG_LEAVE;
     }
     return scenario_calm (plan) && !s_is_disrupted (plan) && nodes > settings->n / 2 &&
-           nodes >= MAX (settings->r, settings->w);
+           nodes >= MAX_OF (settings->r, settings->w);
 }
 
 static void s_check_merge (sim_t *sim, unsigned key, const gateway_news_t *news)
@@ -313,7 +313,7 @@ static void s_stall (sim_t *sim)
         uint64_t own_us = until_us + scenario_magnitude (rng, 1, 500000);
         if (node->up && own_us > node->paused_until_us) {
             node->paused_until_us = own_us;
-            node->resumed_us = MAX (node->resumed_us, own_us);
+            node->resumed_us = MAX_OF (node->resumed_us, own_us);
         }
     }
 }

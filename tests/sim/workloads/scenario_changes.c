@@ -4,6 +4,8 @@
 #include <assert.h>
 #include <string.h>
 
+#include "messages/minmax.h"
+
 /* The mean time between two operations after scenario_pace. */
 constexpr uint64_t OPERATION_US = 66'667;
 
@@ -83,7 +85,7 @@ void scenario_drop_faults (scenario_t *self)
 uint64_t scenario_load_us (const scenario_t *self)
 {
     uint64_t load_us = (uint64_t) self->ops_count * OPERATION_US;
-    return load_us > PLAN_SHORT_US ? load_us : PLAN_SHORT_US;
+    return MAX_OF (load_us, PLAN_SHORT_US);
 }
 
 void scenario_pace (scenario_t *self)
@@ -98,7 +100,7 @@ void scenario_pace (scenario_t *self)
         return;
     self->clients_count += self->clients_count < 3 ? 2 : 0;
     uint32_t each_us = (uint32_t) (load_us / self->ops_count * self->clients_count);
-    self->mean_think_us = self->mean_think_us < each_us ? self->mean_think_us : each_us;
+    self->mean_think_us = MIN_OF (self->mean_think_us, each_us);
     self->rest_us = 16 * each_us;
     for (int i = 0; i < FAULT_COUNT; i++) {
         if (self->mean_us[i] > 0)

@@ -1,10 +1,9 @@
 /*  sim_keys.c - see sim_keys.h. */
 #include "sim_keys.h"
 
-#include <sys/param.h>
-
 #include "actors/replica/metadata_store.h"
 #include "core/secret_change.h"
+#include "messages/minmax.h"
 #include "simulator/checkers/hooks.h"
 
 #define NODE_KEY "0123456789012345678901234567890123456789"
@@ -55,8 +54,8 @@ static void s_rekey (sim_t *sim, size_t node, const message_t *message)
             continue;
         uint64_t until_us = sim->now_us + rng_below (&tokens_of (sim)->rng, REBIND_US);
         link_t *in = &sim->links[i][node], *out = &sim->links[node][i];
-        in->dead_until_us = MAX (in->dead_until_us, until_us);
-        out->dead_until_us = MAX (out->dead_until_us, until_us);
+        in->dead_until_us = MAX_OF (in->dead_until_us, until_us);
+        out->dead_until_us = MAX_OF (out->dead_until_us, until_us);
     }
 }
 

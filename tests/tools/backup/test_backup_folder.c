@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "core/rng.h"
+#include "messages/minmax.h"
 #include "tools/backup/folder/backup_chain.h"
 #include "tools/backup/folder/backup_history.h"
 #include "tools/backup/folder/backup_salvage.h"
@@ -121,7 +122,7 @@ static void s_check_keys (backup_folder_t *folder, backup_file_t *file, const ro
     cr_assert_not_null (file, "%s", folder->why);
     cr_assert_eq (backup_chain_read (folder, file, s_take, values), 0, "%s", folder->why);
     for (size_t key = 0; key < KEYS; key++)
-        cr_assert_eq (values[key] < 0 ? 0 : values[key], round->values[key]);
+        cr_assert_eq (MAX_OF (values[key], 0), round->values[key]);
 }
 
 /*  Restores the last ms before the round after `number` has ended. */

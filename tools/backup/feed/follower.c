@@ -2,10 +2,10 @@
 #include "follower.h"
 
 #include <stdio.h>
-#include <sys/param.h>
 
 #include "tools/cli/key.h"
 #include "core/key/contents.h"
+#include "messages/minmax.h"
 #include "tools/common/cleanup.h"
 
 /* Polls at this interval keep the change logs from overflowing. */
@@ -95,7 +95,7 @@ bool follower_tell (follower_t *self, uint64_t complete_ms)
 /*  Returns how long a round may list keys. While work is left, rounds begin at this interval. */
 static uint64_t s_listing_us (const follower_t *self)
 {
-    return MIN (self->every_ms * UINT64_C (1000), POLL_US);
+    return MIN_OF (self->every_ms * UINT64_C (1000), POLL_US);
 }
 
 bool follower_wait (follower_t *self)
@@ -238,11 +238,11 @@ bool follower_read (follower_t *self)
     self->scan.r = self->members.readers.r;
     /* All reads at once would delay the clients, so they are spread over most of the round. */
     uint64_t now_us = clock_now_us (), spread_us = s_listing_us (self) * 3 / 4;
-    pacing_t pacing = {.pace_us =
-                           tracker->passing ? 0 : MIN (PACE_US, spread_us / (tracker->unread + 1)),
-                       .next_us = now_us,
-                       .listing_us = now_us + s_listing_us (self),
-                       .until_us = now_us + ROUND_US};
+    pacing_t pacing = {
+        .pace_us = tracker->passing ? 0 : MIN_OF (PACE_US, spread_us / (tracker->unread + 1)),
+        .next_us = now_us,
+        .listing_us = now_us + s_listing_us (self),
+        .until_us = now_us + ROUND_US};
     s_sweep (self, &pacing);
     tracker->position = 0;
     if (pacing.failed > 0)

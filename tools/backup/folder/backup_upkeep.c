@@ -1,9 +1,8 @@
 /*  backup_upkeep.c - see backup_upkeep.h. */
 #include "backup_upkeep.h"
 
-#include <sys/param.h>
-
 #include "client/clock.h"
+#include "messages/minmax.h"
 #include "disk_reserve.h"
 #include "store/thread_limit.h"
 #include "tools/cli/command.h"
@@ -78,8 +77,9 @@ static bool s_scrub (backup_upkeep_t *self)
     if (damaged)
         thinning_delete_damaged (&folder);
     backup_folder_close (&folder);
-    uint64_t pause_ms = MAX (SCRUB_PAUSES * (clock_now_ms () - began_ms), SCRUB_MIN_MS);
-    self->scrub_due_ms = clock_now_ms () + MIN (pause_ms, MIN (SCRUB_MAX_MS, self->keep_ms / 2));
+    uint64_t pause_ms = MAX_OF (SCRUB_PAUSES * (clock_now_ms () - began_ms), SCRUB_MIN_MS);
+    self->scrub_due_ms =
+        clock_now_ms () + MIN_OF (pause_ms, MIN_OF (SCRUB_MAX_MS, self->keep_ms / 2));
     return damaged;
 }
 
@@ -101,8 +101,8 @@ static void s_plan_thinning (backup_upkeep_t *self, const backup_writer_t *write
                                   .keep_ms = self->keep_ms,
                                   .now_ms = now_ms,
                                   .stop = &self->stop,
-                                  .weighed_ms = MAX (self->thinning.weighed_ms, 1)};
-    self->thinning_due_ms = clock_now_ms () + MIN (THINNING_MS, self->keep_ms / 2);
+                                  .weighed_ms = MAX_OF (self->thinning.weighed_ms, 1)};
+    self->thinning_due_ms = clock_now_ms () + MIN_OF (THINNING_MS, self->keep_ms / 2);
     self->written_bytes = writer->bytes;
 }
 
@@ -114,9 +114,9 @@ void backup_upkeep_step (backup_upkeep_t *self, const backup_writer_t *writer, u
     self->running = false;
     uint64_t chain_bytes = self->thinning.chain_bytes + writer->bytes - self->written_bytes;
     if (self->thinning.chain_bytes > 0)
-        disk_reserve_adjust (writer->path, MIN (chain_bytes, copy_bytes));
+        disk_reserve_adjust (writer->path, MIN_OF (chain_bytes, copy_bytes));
     if (self->scrub_due_ms == 0) /* The start has just read all files. */
-        self->scrub_due_ms = clock_now_ms () + MIN (SCRUB_MIN_MS, self->keep_ms / 2);
+        self->scrub_due_ms = clock_now_ms () + MIN_OF (SCRUB_MIN_MS, self->keep_ms / 2);
     self->thins = clock_now_ms () >= self->thinning_due_ms;
     self->scrubs = clock_now_ms () >= self->scrub_due_ms;
     if (self->broken || (!self->thins && !self->scrubs))

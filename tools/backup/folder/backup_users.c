@@ -1,9 +1,8 @@
 /*  backup_users.c - see backup_users.h. */
 #include "backup_users.h"
 
-#include <sys/param.h>
-
 #include "client/clock.h"
+#include "messages/minmax.h"
 #include "tools/cli/user_report.h"
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
@@ -147,7 +146,7 @@ static command_exit_t s_send (cw_client_t *client, const user_row_list_t *rows, 
     for (size_t at = 0; at < rows->count && status == CW_OK; at += REQUEST_ROWS_COUNT) {
         AUTO (bytes_clear)
         bytes_t some = user_rows_encode ((user_row_list_t){
-            .items = rows->items + at, .count = MIN (REQUEST_ROWS_COUNT, rows->count - at)});
+            .items = rows->items + at, .count = MIN_OF (REQUEST_ROWS_COUNT, rows->count - at)});
         status = s_ask (NULL, client, "import", some);
     }
     if (status == CW_OK)

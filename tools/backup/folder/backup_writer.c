@@ -5,7 +5,6 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <sys/file.h>
-#include <sys/param.h>
 #include <sys/stat.h>
 
 #include "backup_chain.h"
@@ -14,6 +13,7 @@
 #include "core/key/exported_state.h"
 #include "core/key/key_diff.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "store/folder.h"
@@ -155,7 +155,7 @@ int backup_writer_resume (backup_writer_t *self, backup_folder_t *folder, key_ta
     }
     self->rounds = (backup_rounds_t){.ended = folder->files[folder->count - 1].rounds.ended};
     for (size_t i = 0; i < folder->count; i++)
-        self->rounds.last = MAX (self->rounds.last, folder->files[i].rounds.last);
+        self->rounds.last = MAX_OF (self->rounds.last, folder->files[i].rounds.last);
     self->full_copy_due = true;
     return rc;
 }
@@ -224,7 +224,7 @@ int backup_writer_begin_round (backup_writer_t *self, uint64_t now_ms)
 {
     backup_rounds_t *rounds = &self->rounds;
     if (self->history == 0) /* The time sorts the names of a folder's histories. */
-        self->history = MAX (now_ms / 1000 & UINT32_MAX, 1) << 32 | randombytes_random ();
+        self->history = MAX_OF (now_ms / 1000 & UINT32_MAX, 1) << 32 | randombytes_random ();
     rounds->last++;
     rounds->first = self->full_copy_due ? 1 : rounds->last;
     rounds->parent = rounds->id;
@@ -241,7 +241,8 @@ int backup_writer_end_round (backup_writer_t *self, bool whole, uint64_t pause_m
     bool timely = now_ms >= rounds->ended && now_ms - rounds->ended < pause_ms;
     rounds->gap = !whole || !rounds->whole || !timely;
     rounds->whole = whole;
-    rounds->began = MIN (rounds->began, now_ms);     /* The clock may have been set back. */
-    rounds->ended = MAX (now_ms, rounds->ended) + 1; /* Dates are rounded up, and never go back. */
+    rounds->began = MIN_OF (rounds->began, now_ms); /* The clock may have been set back. */
+    rounds->ended =
+        MAX_OF (now_ms, rounds->ended) + 1; /* Dates are rounded up, and never go back. */
     return backup_writer_commit (self);
 }

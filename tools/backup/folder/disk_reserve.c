@@ -7,6 +7,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "messages/minmax.h"
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
@@ -54,7 +55,7 @@ uint64_t disk_reserve_release (const char *folder)
 
 void disk_reserve_restore (const char *folder, uint64_t bytes)
 {
-    s_grow (folder, MIN (bytes, disk_reserve_free_bytes (folder)));
+    s_grow (folder, MIN_OF (bytes, disk_reserve_free_bytes (folder)));
 }
 
 void disk_reserve_adjust (const char *folder, uint64_t bytes)
@@ -64,5 +65,5 @@ void disk_reserve_adjust (const char *folder, uint64_t bytes)
         disk_reserve_release (folder);
         disk_reserve_restore (folder, wanted);
     } else
-        s_grow (folder, MIN (wanted, (held + disk_reserve_free_bytes (folder)) / 2));
+        s_grow (folder, MIN_OF (wanted, (held + disk_reserve_free_bytes (folder)) / 2));
 }

@@ -6,7 +6,6 @@
 #include <libgen.h>
 #include <stdlib.h>
 #include <sys/file.h>
-#include <sys/param.h>
 #include <unistd.h>
 
 #include "backup_history.h"
@@ -16,6 +15,7 @@
 #include "tools/backup/shared/cluster_time.h"
 #include "tools/backup/shared/prefix_list.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/cli/interrupt.h"
 #include "tools/cli/service_log.h"
 #include "tools/cli/cluster_monitor.h"
@@ -160,7 +160,7 @@ command_exit_t follow_export_thin (const options_t *options)
         thinning_t thinning = {.path = folder.path,
                                .history = folder.history,
                                .keep_ms = s_keep_ms (options),
-                               .now_ms = MIN (last->ended, timestamp_now_ms ()),
+                               .now_ms = MIN_OF (last->ended, timestamp_now_ms ()),
                                .is_copy = true};
         if (!last->undo && thinning_run (&thinning) != 0) {
             command_say ("old files were not thinned: %s", folder_pin_reveal (&pin, thinning.why));
@@ -177,14 +177,14 @@ command_exit_t follow_export_thin (const options_t *options)
 /*  Thinning uses the earlier of two clocks, so that one fast clock cannot delete the history. */
 static uint64_t s_earlier_clock_ms (const follow_export_t *self)
 {
-    return MIN (timestamp_now_ms (), s_clock_min_ms (&self->clock));
+    return MIN_OF (timestamp_now_ms (), s_clock_min_ms (&self->clock));
 }
 
 /*  Returns an upper bound for the size of a full copy. */
 static uint64_t s_copy_bytes (const follow_export_t *self)
 {
     const key_table_t *keys = &self->follower.tracker.table;
-    uint64_t small = keys->count - MIN (keys->count, self->writer.large_keys);
+    uint64_t small = keys->count - MIN_OF (keys->count, self->writer.large_keys);
     return keys->used * sizeof *keys->words + small * BACKUP_WRITER_OUTLINED_MIN_BYTES +
            self->writer.large_bytes;
 }

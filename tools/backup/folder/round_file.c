@@ -4,13 +4,13 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
-#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include <xxhash.h>
 
 #include "tools/backup/shared/prefix_list.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/cleanup.h"
 
 #define ROUNDS_FORMAT "%012" PRIu64 "-%012" PRIu64
@@ -156,7 +156,8 @@ int round_output_add (round_output_t *self, round_record_t record)
         errno = EFBIG;
         return -1;
     }
-    uint64_t max = MIN (MAX (self->flushed / CHUNK_SHARE, CHUNK_MIN_RECORDS), CHUNK_MAX_RECORDS);
+    uint64_t max =
+        MIN_OF (MAX_OF (self->flushed / CHUNK_SHARE, CHUNK_MIN_RECORDS), CHUNK_MAX_RECORDS);
     bool full = ++self->records - self->flushed >= max || self->chunk.size >= CHUNK_FULL_BYTES;
     return full ? s_flush (self) : 0;
 }
@@ -230,7 +231,7 @@ static off_t s_search (const round_input_t *self, off_t offset)
 {
     uint8_t window[SEARCH_BYTES];
     for (offset++; offset + HEAD_BYTES <= self->size; offset += SEARCH_BYTES - HEAD_KIND) {
-        size_t size = (size_t) MIN ((off_t) sizeof window, self->size - offset);
+        size_t size = (size_t) MIN_OF ((off_t) sizeof window, self->size - offset);
         const uint8_t *found = s_read_at (self->stream, window, size, offset)
                                    ? memmem (window, size, ARCHIVE_ROUND_MARKER, HEAD_KIND)
                                    : NULL;
@@ -246,7 +247,7 @@ static off_t s_tail_offset (const round_input_t *self)
     uint8_t size[NUMBER_BYTES];
     off_t end = self->size - (off_t) sizeof size;
     return end > 0 && s_read_at (self->stream, size, sizeof size, end)
-               ? MAX (end - (off_t) bytes_read_number (size, sizeof size), -1)
+               ? MAX_OF (end - (off_t) bytes_read_number (size, sizeof size), -1)
                : -1;
 }
 

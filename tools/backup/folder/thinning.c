@@ -11,6 +11,7 @@
 #include "client/clock.h"
 #include "disk_reserve.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/cleanup.h"
 
 constexpr uint64_t MINUTE_MS = 60'000;
@@ -173,7 +174,7 @@ static int s_write_daily_root (thinning_pass_t *self)
         if (!last && root->parent->rounds.whole &&
             roundup (root->parent->rounds.ended, HOUR_MS) < root->rounds.ended)
             last = root->parent;
-    if (!last || last->rounds.ended < MAX (root->rounds.ended, thinning->weighed_ms) + DAY_MS)
+    if (!last || last->rounds.ended < MAX_OF (root->rounds.ended, thinning->weighed_ms) + DAY_MS)
         return 0;
     int rc = backup_chain_replay (&self->folder, last, &self->keys, s_note_live, self);
     if (rc == 0) {
@@ -188,7 +189,7 @@ static int s_write_daily_root (thinning_pass_t *self)
 
 static uint64_t s_delay_ms (const thinning_t *self)
 {
-    return MIN (HOUR_MS, self->keep_ms / 2);
+    return MIN_OF (HOUR_MS, self->keep_ms / 2);
 }
 
 /*  Returns false if the file stays. */
@@ -329,7 +330,7 @@ static int s_pass (thinning_pass_t *self)
 int thinning_run (thinning_t *self)
 {
     if (self->is_copy)
-        self->now_ms -= MIN (self->now_ms, SHIPPED_DELAYS * s_delay_ms (self));
+        self->now_ms -= MIN_OF (self->now_ms, SHIPPED_DELAYS * s_delay_ms (self));
     for (uint64_t began_ms = clock_now_ms ();;) {
         thinning_pass_t pass = {.thinning = self, .began_ms = began_ms};
         int result = s_pass (&pass);

@@ -6,10 +6,10 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
-#include <sys/param.h>
 #include <unistd.h>
 
 #include "core/hash.h"
+#include "messages/minmax.h"
 #include "messages/text_file.h"
 #include "tools/cli/command.h"
 #include "tools/common/atomic_file.h"
@@ -191,7 +191,7 @@ static bool s_is_stored (const users_file_t *self, const user_table_t *table)
 int users_file_save (users_file_t *self, const char *folder, const char *cluster_id, bytes_t rows,
                      uint64_t now_ms, char *why)
 {
-    AUTO (users_file_clear) users_file_t next = {.time_ms = MAX (now_ms, self->time_ms + 1)};
+    AUTO (users_file_clear) users_file_t next = {.time_ms = MAX_OF (now_ms, self->time_ms + 1)};
     if (!user_table_decode (&next.table, rows)) {
         snprintf (why, LIMIT_SENTENCE_BYTES, "a node has sent malformed users");
         return -1;

@@ -2,9 +2,9 @@
 #include "key_census.h"
 
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "queue_names.h"
 #include "tools/common/cleanup.h"
 
@@ -30,7 +30,7 @@ static key_group_t *s_group (key_census_t *self, const redis_key_t *key)
 /*  Returns the proposal of this prefix, or NULL if there is no room. An earlier kind prevails. */
 static key_proposal_t *s_propose (key_census_t *self, bytes_t prefix, key_proposal_kind_t kind)
 {
-    prefix.size = MIN (prefix.size, LIMIT_KEY_BYTES);
+    prefix.size = MIN_OF (prefix.size, LIMIT_KEY_BYTES);
     key_row_t *row = key_table_find (&self->proposals, prefix);
     if (!row && (prefix.size == 0 || self->proposed[kind] == KEY_CENSUS_NAMES_COUNT))
         return NULL;
@@ -42,7 +42,7 @@ static key_proposal_t *s_propose (key_census_t *self, bytes_t prefix, key_propos
         self->sizes[prefix.size] = true;
     }
     key_proposal_t *proposal = row->data;
-    proposal->kind = MIN (proposal->kind, kind);
+    proposal->kind = MIN_OF (proposal->kind, kind);
     return proposal;
 }
 
@@ -50,7 +50,7 @@ static key_proposal_t *s_propose (key_census_t *self, bytes_t prefix, key_propos
 static const key_row_t *s_next_covering (const key_census_t *self, bytes_t name, size_t *size)
 {
     const key_row_t *row = NULL;
-    while (!row && ++*size <= MIN (name.size, LIMIT_KEY_BYTES))
+    while (!row && ++*size <= MIN_OF (name.size, LIMIT_KEY_BYTES))
         if (self->sizes[*size])
             row = key_table_find (&self->proposals, bytes_view (name.data, *size));
     return row;
@@ -92,7 +92,7 @@ void key_census_keep (key_census_t *self, const redis_key_t *key, const char *wh
 {
     key_group_t *group = s_group (self, key);
     if (group->staying++ == 0)
-        group->shared = bytes_copy (key->name.data, MIN (key->name.size, LIMIT_KEY_BYTES));
+        group->shared = bytes_copy (key->name.data, MIN_OF (key->name.size, LIMIT_KEY_BYTES));
     while (!bytes_begin (key->name, group->shared))
         group->shared.size--;
     key_proposal_t *proposal = group->named < KEY_CENSUS_GROUP_NAMES_COUNT
@@ -128,7 +128,7 @@ bool key_census_propose (key_census_t *self)
 void key_census_cover (key_census_t *self, const redis_key_t *key)
 {
     const key_row_t *row = key_table_find (
-        &self->proposals, bytes_view (key->name.data, MIN (key->name.size, LIMIT_KEY_BYTES)));
+        &self->proposals, bytes_view (key->name.data, MIN_OF (key->name.size, LIMIT_KEY_BYTES)));
     const key_proposal_t *own = row ? row->data : NULL;
     bool meant = (own && own->why && own->database == key->database) ||
                  key_census_find_queue (self, key->name);

@@ -4,6 +4,8 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "messages/minmax.h"
+
 static const char *const s_stem_alone[] = {"", NULL};
 static const char *const s_sidekiq[] = {"queue:",    "queues", "schedule", "retry", "dead",
                                         "processes", "stat:",  "j|",       "h|",    NULL};
@@ -80,7 +82,7 @@ static queue_names_t s_judge_part (const redis_key_t *key, bytes_t before, bytes
 queue_names_t queue_names_find (const redis_key_t *key)
 {
     queue_names_t found = {0};
-    size_t size = key->name.size < LIMIT_KEY_BYTES ? key->name.size : LIMIT_KEY_BYTES;
+    size_t size = MIN_OF (key->name.size, LIMIT_KEY_BYTES);
     for (size_t at = 0; at < size && !found.endings;) {
         const uint8_t *colon = memchr (key->name.data + at, ':', size - at);
         size_t end = colon ? (size_t) (colon - key->name.data) + 1 : size;

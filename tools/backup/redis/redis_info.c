@@ -3,9 +3,9 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "core/hash.h"
+#include "messages/minmax.h"
 
 static const struct {
     const char *sign, *refusal;
@@ -80,7 +80,7 @@ redis_info_t redis_info_read (const char *text)
     unsigned database;
     uint64_t keys;
     for (const char *rest = text; redis_info_next_database (&rest, &database, &keys);)
-        info.keys[MIN (database, REDIS_LAYOUT_DATABASES_COUNT)] += keys;
+        info.keys[MIN_OF (database, REDIS_LAYOUT_DATABASES_COUNT)] += keys;
     for (size_t i = 0; i < sizeof s_refusals / sizeof *s_refusals && !info.refusal; i++)
         if (strstr (text, s_refusals[i].sign)) {
             info.refusal = s_refusals[i].refusal;
@@ -109,7 +109,7 @@ redis_loss_t redis_info_compare (const redis_info_t *before, const redis_info_t 
 
 static uint64_t s_distance (uint64_t one, uint64_t other)
 {
-    return MAX (one, other) - MIN (one, other);
+    return MAX_OF (one, other) - MIN_OF (one, other);
 }
 
 bool redis_info_may_have_swapped (const redis_info_t *before, const redis_info_t *after)

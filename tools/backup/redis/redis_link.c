@@ -12,10 +12,10 @@
 #include <poll.h>
 #include <stdarg.h>
 #include <stdlib.h>
-#include <sys/param.h>
 #include <unistd.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/common/redis_layout.h"
@@ -124,7 +124,7 @@ bool redis_link_may_recover (const redis_link_t *self)
 static bool s_wait (redis_link_t *self, short events)
 {
     struct pollfd item = {.fd = self->socket, .events = events};
-    int rc = poll (&item, 1, (int) MIN (self->options->timeout_ms, INT_MAX));
+    int rc = poll (&item, 1, (int) MIN_OF (self->options->timeout_ms, INT_MAX));
     self->trouble = rc == 0 ? "timed out" : NULL;
     return rc != 0;
 }
@@ -148,7 +148,7 @@ static bool s_flush (redis_link_t *self)
 {
     for (size_t sent = 0; sent < self->queued.size;) {
         const uint8_t *data = self->queued.data + sent;
-        size_t size = MIN (self->queued.size - sent, WRITE_BYTES);
+        size_t size = MIN_OF (self->queued.size - sent, WRITE_BYTES);
         int rc = self->tls ? SSL_write (self->tls, data, (int) size)
                            : (int) send (self->socket, data, size, MSG_NOSIGNAL);
         if (rc > 0) {

@@ -3,10 +3,10 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "client/clock.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/common/redis_layout.h"
@@ -204,7 +204,7 @@ static void s_read_pieces (redis_source_t *self, redis_key_t *key)
         redis_link_begin (self->link, command, key->name, 3);
         redis_link_add_number (self->link, cursor);
         redis_link_add (self->link, bytes_text ("COUNT"));
-        redis_link_add_number (self->link, MAX (count, 1));
+        redis_link_add_number (self->link, MAX_OF (count, 1));
         const redisReply *parts = s_take_cursor (
             self, command, s_receive_for (self, key, command, REDIS_REPLY_ARRAY), &cursor);
         if (!parts)
@@ -301,7 +301,7 @@ static void s_read_contents (redis_source_t *self, redis_key_t *keys, size_t cou
 static void s_take_expiry (redis_source_t *self, redis_key_t *key)
 {
     const redisReply *reply = redis_link_receive (self->link, "PTTL", REDIS_REPLY_INTEGER);
-    long long left_ms = reply ? MIN (reply->integer, REDIS_KEY_MAX_TTL_MS) : -1;
+    long long left_ms = reply ? MIN_OF (reply->integer, REDIS_KEY_MAX_TTL_MS) : -1;
     if (left_ms <= 0 && left_ms != -1)
         s_drop (key, NULL);
     uint64_t ends_ms = left_ms > 0 ? cluster_time_ms (self->options->time) + (uint64_t) left_ms : 0;
@@ -352,14 +352,14 @@ static void s_set_field_expiry (redis_source_t *self, redis_key_t *key, const re
     long long max_ms = 0;
     for (size_t i = 0; i < reply->elements; i++) {
         entry_t *entry = &key->entries.items[i];
-        long long left_ms = MIN (reply->element[i]->integer, REDIS_KEY_MAX_TTL_MS);
+        long long left_ms = MIN_OF (reply->element[i]->integer, REDIS_KEY_MAX_TTL_MS);
         if (reply->element[i]->type != REDIS_REPLY_INTEGER)
             redis_link_reject (self->link, "HPTTL", reply);
         if (left_ms > 0)
             entry->expiry.expires_ms = cluster_time_ms (time) + (uint64_t) left_ms;
         if (left_ms > 0 || left_ms == -1)
             entries_add (&live, entry);
-        max_ms = left_ms > max_ms ? left_ms : max_ms;
+        max_ms = MAX_OF (left_ms, max_ms);
     }
     entries_clear (&key->entries);
     key->entries = live;

@@ -1,13 +1,12 @@
 /*  moment_import.c - see moment_import.h. */
 #include "moment_import.h"
 
-#include <sys/param.h>
-
 #include "tools/backup/folder/backup_chain.h"
 #include "tools/backup/folder/backup_history.h"
 #include "tools/backup/folder/backup_salvage.h"
 #include "core/hash.h"
 #include "core/hlc.h"
+#include "messages/minmax.h"
 #include "moment_restore.h"
 #include "moment_text.h"
 #include "tools/backup/shared/prefix_list.h"
@@ -196,7 +195,7 @@ static int s_note_record (void *argument, bytes_t key, bytes_t state, const obje
     key_row_t *row = key_table_add (&self->keys, key);
     row->digest = state.size > 0 ? hash_bytes (state) : 0;
     row->flagged = state.size > 0 || (!self->lists && !self->folder.salvages);
-    self->newest_hlc = MAX (self->newest_hlc, object_hlc (object));
+    self->newest_hlc = MAX_OF (self->newest_hlc, object_hlc (object));
     uint64_t now_ms = s_now_ms (self);
     if (self->moment->rounds.ended < now_ms)
         row->contents =

@@ -3,9 +3,9 @@
 
 #include <inttypes.h>
 #include <poll.h>
-#include <sys/param.h>
 
 #include "core/key/backdating.h"
+#include "messages/minmax.h"
 #include "tools/backup/folder/backup_users.h"
 #include "tools/backup/folder/backup_chain.h"
 #include "tools/cli/key_scan.h"
@@ -216,8 +216,8 @@ static bool s_is_unsaved (const moment_import_t *self)
 static void s_outwait_backdating (const moment_import_t *self)
 {
     const rollback_t *rollback = &self->rollback;
-    uint64_t newest_ms = MAX (self->newest_hlc, rollback->surveyed_hlc) >> 16;
-    uint64_t until_ms = MIN (newest_ms, rollback->began_ms) + BACKDATING_MS + TICKS_MS;
+    uint64_t newest_ms = MAX_OF (self->newest_hlc, rollback->surveyed_hlc) >> 16;
+    uint64_t until_ms = MIN_OF (newest_ms, rollback->began_ms) + BACKDATING_MS + TICKS_MS;
     while (cluster_time_ms (&rollback->limits.time) < until_ms)
         poll (NULL, 0, TICKS_MS);
 }

@@ -5,10 +5,10 @@
 #include <dirent.h>
 #include <errno.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
 #include "core/key/newer_writes.h"
+#include "messages/minmax.h"
 #include "tools/backup/shared/temp_file.h"
 #include "tools/cli/key.h"
 #include "tools/common/cleanup.h"
@@ -135,7 +135,7 @@ static command_exit_t s_survey (rollback_t *self, const rollback_key_t *item,
     if (exists && self->was_empty) /* All of it is newer than the restore. */
         return COMMAND_DONE;
     self->counts.present += exists;
-    self->surveyed_hlc = MAX (self->surveyed_hlc, object_hlc (&present->object));
+    self->surveyed_hlc = MAX_OF (self->surveyed_hlc, object_hlc (&present->object));
     return state_spool_add (&self->survey, item->key, present->reply.object) == 0
                ? COMMAND_DONE
                : s_fail_survey (self);

@@ -3,10 +3,10 @@
 
 #include <ctype.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t PREFIX_BYTES = 48; /* of a group, at most, besides the known ones */
 #define ID_DIGITS 4u                  /* A prefix with so many digits is probably an id. */
@@ -36,7 +36,7 @@ void key_groups_clear (key_table_t *groups)
 
 static bytes_t s_prefix (bytes_t name)
 {
-    size_t size = MIN (name.size, PREFIX_BYTES), end = 0, digits = 0, first_digit = size;
+    size_t size = MIN_OF (name.size, PREFIX_BYTES), end = 0, digits = 0, first_digit = size;
     for (size_t i = size; i-- > 1;)
         if (name.data[i] == ':' ||
             (key_groups_is_separator (name.data[i]) && (end == 0 || name.data[end - 1] != ':')))
@@ -120,7 +120,7 @@ key_group_t *key_groups_rank (const key_table_t *groups, key_group_t *rest, size
             key_group_add (rest, group);
     }
     qsort (ranked, named, sizeof *ranked, s_largest_first);
-    *count = MIN (*count, named);
+    *count = MIN_OF (*count, named);
     for (size_t i = *count; i < named; i++)
         key_group_add (rest, &ranked[i]);
     return ranked;

@@ -10,6 +10,7 @@
 
 #include "expiry_time.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/cli/command.h"
 #include "tools/common/cleanup.h"
 #include "tools/common/json_text.h"
@@ -174,7 +175,7 @@ static void s_note_titles (csv_reader_t *self, size_t min)
         bytes_t title = line_reader_trim (s_cell (self, i));
         if (title.size > 0)
             buffer_print (&self->titles, "%s\"%.*s\"", self->titles.size ? ", " : "",
-                          (int) (title.size < 100 ? title.size : 100), title.data);
+                          (int) MIN_OF (title.size, 100), title.data);
     }
 }
 

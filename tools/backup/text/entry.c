@@ -10,6 +10,7 @@
 #include "extended_json.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/base64.h"
 #include "tools/common/cleanup.h"
 #include "tools/common/json_text.h"
@@ -121,7 +122,7 @@ uint32_t entry_ttl_s (const entry_t *self, uint64_t now_ms)
         return self->expiry.ttl_s;
     uint64_t end_ms = self->expiry.expires_ms;
     uint64_t ttl_s = end_ms > now_ms ? (end_ms - now_ms + 999) / 1000 : 1;
-    return ttl_s < LIMIT_TTL_S ? (uint32_t) ttl_s : LIMIT_TTL_S;
+    return (uint32_t) MIN_OF (ttl_s, LIMIT_TTL_S);
 }
 
 void entries_add (entries_t *self, const entry_t *entry)
@@ -150,7 +151,7 @@ void entries_clear (entries_t *self)
 /*  For "%.*s". */
 static int s_shown (bytes_t json)
 {
-    return (int) (json.size < SHOWN_BYTES ? json.size : SHOWN_BYTES);
+    return (int) MIN_OF (json.size, SHOWN_BYTES);
 }
 
 static char *s_wrong (const char *name, bytes_t found, const char *wanted)

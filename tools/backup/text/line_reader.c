@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "messages/minmax.h"
 #include "messages/utf8.h"
 
 static void s_read (line_reader_t *self)
@@ -55,7 +56,7 @@ static void s_convert (line_reader_t *self)
         self->raw_size = 0;
     } else if (iconv (self->converter, &from, &self->raw_size, &to, &room) == (size_t) -1 &&
                from == self->raw) {
-        size_t skipped = self->raw_size < self->unit_bytes ? self->raw_size : self->unit_bytes;
+        size_t skipped = MIN_OF (self->raw_size, self->unit_bytes);
         from += skipped;
         self->raw_size -= skipped;
         *to++ = '\xff';

@@ -9,6 +9,7 @@
 #include "json_reader.h"
 #include "entry_loader.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/backup/shared/temp_file.h"
 #include "tools/cli/key.h"
 #include "tools/common/cleanup.h"
@@ -89,7 +90,7 @@ static char *s_check_record (const text_import_t *self, const text_record_t *rec
 /*  Returns true the first time that a member has this name. */
 static bool s_is_new (json_t *names, bytes_t name)
 {
-    AUTO_FREE char *text = memory_text (name.data, name.size < 100 ? name.size : 100);
+    AUTO_FREE char *text = memory_text (name.data, MIN_OF (name.size, 100));
     bool is_new = !json_object_get (names, text);
     if (is_new)
         json_object_set_new_nocheck (names, text, json_null ());
@@ -113,7 +114,7 @@ static void s_note_members (text_import_t *self, bytes_t object)
             !json_text_equals (at.name, layout->key ? layout->key : "key") &&
             !json_text_equals (at.name, layout->value) && s_is_new (self->ignored, at.name))
             command_say ("%s: the member %.*s is ignored", self->name,
-                         (int) (at.name.size < 100 ? at.name.size : 100), at.name.data);
+                         (int) MIN_OF (at.name.size, 100), at.name.data);
         AUTO_FREE char *advice = entry_layout_advise (layout, name);
         if (advice && s_is_new (self->advised, name))
             command_say ("%s: the member %s", self->name, advice);

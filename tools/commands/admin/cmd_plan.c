@@ -11,6 +11,7 @@
 #include "tools/cli/node_view.h"
 #include "tools/cli/vote_report.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/commands/status/outlook.h"
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
@@ -113,7 +114,7 @@ static void s_print_loads (const loads_t *loads)
                                                  : memory_string ("-"));
         total += load->after;
         nodes += load->would_be_member && (load->after > 0 || !loads->has_regions);
-        max = load->after > max ? load->after : max;
+        max = MAX_OF (load->after, max);
     }
     table_print (&table, stdout);
     table_end (&table);

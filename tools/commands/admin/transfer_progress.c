@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "client/clock.h"
+#include "messages/minmax.h"
 #include "tools/cli/command.h"
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
@@ -95,7 +96,7 @@ bool transfer_progress_show (transfer_progress_t *self, reading_t reading)
         self->first_keys = reading.keys;
     self->begun = true;
     self->last = reading;
-    self->max_slots = reading.slots > self->max_slots ? reading.slots : self->max_slots;
+    self->max_slots = MAX_OF (reading.slots, self->max_slots);
     bool still = now_s - self->moved_s >= STILL_S;
     if (still)
         self->moved_s = now_s + 5 * STILL_S;

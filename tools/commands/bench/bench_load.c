@@ -13,6 +13,7 @@
 #include "tools/cli/pipeline.h"
 #include "tools/cli/interrupt.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/cleanup.h"
 #include "tools/common/progress_bar.h"
 #include "zipf.h"
@@ -122,7 +123,7 @@ static void s_send (bench_load_t *self, size_t place)
         put_id[1] = rng_next (&self->rng);
         GIVE (request, &request, put_id, bytes_view (put_id, sizeof put_id));
         size_t size = self->bench.value_bytes;
-        memcpy (self->value, put_id, size < sizeof put_id ? size : sizeof put_id);
+        memcpy (self->value, put_id, MIN_OF (size, sizeof put_id));
         GIVE (request, &request, value, bytes_view (self->value, size));
         key->writing = true;
     }
@@ -344,7 +345,7 @@ static void s_loop (run_t *run)
         if (tick_us >= run->end_us && tick_us < run->end_us + SECOND_US)
             tick_us = run->end_us + SECOND_US;
         completion_t completion;
-        if (pipeline_next (self->pipeline, &completion, due_us < tick_us ? due_us : tick_us))
+        if (pipeline_next (self->pipeline, &completion, MIN_OF (due_us, tick_us)))
             s_end (run, &completion);
         now_us = clock_now_us ();
         if (now_us < tick_us)

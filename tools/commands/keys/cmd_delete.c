@@ -8,6 +8,7 @@
 #include "tools/cli/decided.h"
 #include "tools/cli/key.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 #include "tools/backup/restore/rollback.h"
@@ -118,7 +119,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     command_exit_t worst = COMMAND_DONE;
     for (size_t i = 0; i < options->count && worst <= COMMAND_ABSENT; i++) {
         command_exit_t exit = s_delete (options, client, options->arguments[i]);
-        worst = exit > worst ? exit : worst;
+        worst = MAX_OF (exit, worst);
     }
     return worst;
 }

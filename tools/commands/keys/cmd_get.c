@@ -4,6 +4,7 @@
 
 #include "messages/number.h"
 #include "client/dispatch/prior_read.h"
+#include "messages/minmax.h"
 #include "tools/cli/command.h"
 #include "tools/cli/decided.h"
 #include "tools/cli/key.h"
@@ -252,7 +253,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         command_exit_t exit = options_given (options, "--members")
                                   ? s_get_members (options, client, options->arguments[i], &json)
                                   : s_get (options, client, options->arguments[i], &json);
-        worst = exit > worst ? exit : worst;
+        worst = MAX_OF (exit, worst);
         if (json && options->count > 1)
             json_object_set_new (json, "key",
                                  print_json_bytes (bytes_text (options->arguments[i])));

@@ -13,6 +13,7 @@
 #include "tools/cli/command.h"
 #include "config_folder.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "simulate_report.h"
 #include "tools/common/cleanup.h"
 
@@ -106,7 +107,7 @@ static int s_read_troubles (const config_folder_t *folder, char *const *words, t
 static int s_check_replicas (const config_folder_t *folder, const trial_order_t *order)
 {
     uint8_t first = folder->configs[0]->settings.n;
-    unsigned max = order->replicas > first ? order->replicas : first;
+    unsigned max = MAX_OF (order->replicas, first);
     if (order->replicas == 0 || max <= folder->count)
         return 0;
     command_say ("--replicas needs %u nodes here, and the folder has %zu", max, folder->count);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/cli/node_view.h"
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
@@ -89,8 +90,7 @@ health_t catch_up_judge (const status_reply_t *status, const replies_t *replies,
     }
     status_reply_t all = *status;
     all.hints += others.hints;
-    all.machines.missing_shards =
-        (uint8_t) (others.missing_shards < UINT8_MAX ? others.missing_shards : UINT8_MAX);
+    all.machines.missing_shards = (uint8_t) MIN_OF (others.missing_shards, UINT8_MAX);
     all.machines.lacking_bytes = others.lacking_bytes;
     health_t health = health_judge (&all, line);
     const member_status_t *unready = s_find_unready (status, replies);

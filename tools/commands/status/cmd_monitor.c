@@ -8,7 +8,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 #include <unistd.h>
 
 #include "tools/cli/broadcast.h"
@@ -18,6 +17,7 @@
 #include "event_text.h"
 #include "tools/cli/interrupt.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "messages/skim.h"
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
@@ -59,7 +59,8 @@ static source_t *s_add (listener_t *self, const char *endpoint, const uint8_t *k
 /*  Asks the nodes for the endpoints of their streams, and adds those. */
 static int s_add_nodes (listener_t *self, broadcast_t *nodes)
 {
-    broadcast_run (nodes, "status", MIN ((uint32_t) self->options->timeout_ms, BROADCAST_BRIEF_MS));
+    broadcast_run (nodes, "status",
+                   (uint32_t) MIN_OF ((uint32_t) self->options->timeout_ms, BROADCAST_BRIEF_MS));
     for (size_t i = 0; i < nodes->count; i++) {
         const contact_t *node = &nodes->members[i]->contact;
         if (node->status != CW_OK && !self->why)
@@ -257,7 +258,7 @@ static int s_tick (listener_t *self)
     if (options_given (self->options, "--all"))
         max_ms = stream_set_track (&self->streams, clock_now_ms ());
     if (self->digest && event_digest_print (self->digest, clock_now_ms ()))
-        max_ms = max_ms < 0 ? STREAM_TICK_MS : MIN (max_ms, STREAM_TICK_MS);
+        max_ms = max_ms < 0 ? STREAM_TICK_MS : MIN_OF (max_ms, STREAM_TICK_MS);
     return max_ms;
 }
 

@@ -8,6 +8,7 @@
 #include "tools/cli/command.h"
 #include "health.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
@@ -132,7 +133,7 @@ static void s_print_nodes (const tally_ring_t *tally)
         if (fair > 0 && (double) tally->slots[i] / fair > fullest)
             fullest = (double) tally->slots[i] / fair;
         staying_nodes += s_stays (node);
-        max = tally->slots[i] > max ? tally->slots[i] : max;
+        max = MAX_OF (tally->slots[i], max);
         table_add (&table, print_text (node->name, false));
         table_add (&table, node->zone.size ? print_text (node->zone, false) : memory_string ("-"));
         table_add (&table, print_format ("%.4g", node->weight));

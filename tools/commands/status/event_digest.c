@@ -3,11 +3,11 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "event_sentence.h"
 #include "event_text.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
@@ -82,7 +82,7 @@ static char *s_plain_sentence (const line_t *line)
     json_t *value;
     json_object_foreach (line->reporters, node, value)
     {
-        times = MAX (times, event_number (line->reporters, node));
+        times = MAX_OF (times, event_number (line->reporters, node));
     }
     return times > 1 ? print_format ("%s (%ju times)", line->subject, (uintmax_t) times)
                      : memory_string (line->subject);
@@ -115,7 +115,7 @@ static void s_print_line (event_digest_t *self, const line_t *line, bool ends)
 {
     /* A sum was held for longer than the lines before it, and must not look older than they. */
     self->printed_ms =
-        line->kind == LINE_PLAIN ? line->time_ms : MAX (self->printed_ms, line->time_ms);
+        line->kind == LINE_PLAIN ? line->time_ms : MAX_OF (self->printed_ms, line->time_ms);
     AUTO_FREE char *clock = event_clock (self->printed_ms);
     AUTO_FREE char *reporters = event_sentence_nodes (line->reporters),
                    *sentence = s_sentence (line, ends);

@@ -2,9 +2,9 @@
 #include "key_ranking.h"
 
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
 
@@ -12,7 +12,7 @@ typedef double figure_t (const top_key_t *entry);
 
 static double s_rate (const top_key_t *entry)
 {
-    return entry->rate > 0 ? entry->rate : 0; /* A node may send NaN. */
+    return MAX_OF (entry->rate, 0); /* A node may send NaN. */
 }
 
 static double s_size (const top_key_t *entry)
@@ -50,7 +50,7 @@ static top_key_list_t s_sum (const replies_t *replies)
         top_key_t *sum = &sums.items[sums.count - 1];
         GIVE (top_key, sum, key, all[i].key);
         GIVE (top_key, sum, rate, sum->rate + s_rate (&all[i]));
-        GIVE (top_key, sum, bytes, MAX (sum->bytes, all[i].bytes));
+        GIVE (top_key, sum, bytes, MAX_OF (sum->bytes, all[i].bytes));
     }
     return sums;
 }

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/cli/region_report.h"
 #include "tools/cli/vote_report.h"
 
@@ -59,9 +60,9 @@ static void s_describe_spares (FILE *out, const status_reply_t *status, bool mor
 {
     uint64_t reads = status->spare_reads, writes = status->spare_writes;
     uint64_t votes = HAS (status_reply, status, spare_votes) ? status->spare_votes : UINT64_MAX;
-    uint64_t spare = reads < writes ? reads : writes;
+    uint64_t spare = MIN_OF (reads, writes);
     if (spare > 0 && votes > 0) {
-        spare = votes < spare ? votes : spare;
+        spare = MIN_OF (votes, spare);
         fprintf (out, "Reads and writes continue if %" PRIu64 " %s%s.", spare, more ? "more " : "",
                  spare == 1 ? "node fails" : "nodes fail");
     } else if (spare > 0)

@@ -3,13 +3,13 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "client/key_pager.h"
 #include "client/loop/loop.h"
 #include "core/key/view.h"
 #include "core/sealed_key.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/backup/shared/key_groups.h"
 #include "tools/cli/key.h"
 #include "tools/common/cleanup.h"
@@ -65,7 +65,7 @@ static void s_count (sample_t *self, cw_bytes_t key, const get_reply_t *reply)
     if (all.count > 0) { /* Otherwise it has gone since the listing. */
         bytes_t name;
         unsigned database = s_read_name (key, &name);
-        size_t unknown = MIN (name.size, key.size - self->options->prefix.size);
+        size_t unknown = MIN_OF (name.size, key.size - self->options->prefix.size);
         key_group_t *group =
             key_groups_find (&self->groups, &self->rest, database, name, name.size - unknown);
         uint64_t bytes = key.size + reply->object.size;
@@ -110,7 +110,7 @@ static cw_status_t s_read_page (sample_t *self, cw_client_t *client)
 {
     loop_task_t task = {s_prepare, s_take, self, .batch = true};
     self->status = CW_OK;
-    for (size_t i = 0; i < MIN (self->page.count, MAX_PAGE_COUNT); i++) {
+    for (size_t i = 0; i < MIN_OF (self->page.count, MAX_PAGE_COUNT); i++) {
         int database = (int) s_read_name (self->page.keys[i], &(bytes_t){0});
         self->jobs[i] = (loop_job_t){0};
         if (self->options->database < 0 || database == self->options->database)
@@ -132,14 +132,14 @@ static cw_status_t s_walk (sample_t *self, cw_client_t *client)
     while (status == CW_OK && pager.partition < partitions && self->sampled < options->max_keys &&
            (self->share == 0 || clock_now_ms () - began_ms < options->max_ms)) {
         uint64_t asked_ms = clock_now_ms ();
-        pager.limit = (unsigned) MIN (page_count, options->max_keys - self->sampled);
+        pager.limit = (unsigned) MIN_OF (page_count, options->max_keys - self->sampled);
         status = key_pager_next (&pager, client, &self->page);
         if (status == CW_OK)
             status = s_read_page (self, client);
         self->share = pager.after.size > 0 ? (double) sealed_key_hash (pager.after) / HASHES_COUNT
                                            : (double) pager.partition / partitions;
         if (clock_now_ms () - asked_ms < QUICK_MS && self->page.count == page_count)
-            page_count = MIN (2 * page_count, MAX_PAGE_COUNT);
+            page_count = MIN_OF (2 * page_count, MAX_PAGE_COUNT);
     }
     bytes_clear (&pager.after);
     return status;
@@ -149,7 +149,8 @@ static cw_status_t s_walk (sample_t *self, cw_client_t *client)
 
 static json_int_t s_scale (const sample_t *self, uint64_t figure)
 {
-    return (json_int_t) MIN ((double) figure / MAX (self->share, 1 / HASHES_COUNT) + 0.5, 0x1p62);
+    return (json_int_t) MIN_OF ((double) figure / MAX_OF (self->share, 1 / HASHES_COUNT) + 0.5,
+                                0x1p62);
 }
 
 static json_t *s_describe_group (const sample_t *self, const key_group_t *group)

@@ -10,6 +10,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include "messages/minmax.h"
 #include "tools/cli/interrupt.h"
 #include "messages/utf8.h"
 
@@ -60,8 +61,8 @@ void screen_draw (const screen_t *self, const char *text, unsigned title, unsign
         const char *style = row == 0 ? REVERSE : red && self->coloured ? RED : "";
         /* No newline on the last row, which would scroll the page. Erasing after a full line would
          * take its last character. */
-        printf ("%s" REST_OF_LINE "%s%.*s" PLAIN, line ? "\r\n" : "", style,
-                length < max ? length : max, text);
+        printf ("%s" REST_OF_LINE "%s%.*s" PLAIN, line ? "\r\n" : "", style, MIN_OF (length, max),
+                text);
         text += length + (text[length] == '\n');
     }
     fputs (REST_OF_PAGE, stdout);

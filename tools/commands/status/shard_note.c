@@ -2,9 +2,9 @@
 #include "shard_note.h"
 
 #include <inttypes.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/cli/node_view.h"
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
@@ -30,7 +30,7 @@ static node_row_t *s_collect (const status_reply_t *view, const replies_t *repli
             row++;
         *count += row == rows + *count;
         row->name = name;
-        row->advised = MAX (row->advised, status->machines.advised_shards);
+        row->advised = MAX_OF (row->advised, status->machines.advised_shards);
         if (status->machines.missing_shards > 0)
             row->missing = &status->machines;
     }

@@ -2,12 +2,12 @@
 #include "slow_list.h"
 
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "client/call.h"
 #include "core/release.h"
 #include "event_text.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/cli/broadcast.h"
 #include "tools/common/cleanup.h"
 #include "tools/common/print.h"
@@ -54,7 +54,7 @@ static json_t *s_rank (const json_t *requests, size_t max_count)
     for (size_t i = 0; i < count; i++)
         all[i] = json_array_get (requests, i);
     qsort (all, count, sizeof (json_t *), s_slowest_first);
-    for (size_t i = 0; i < MIN (count, max_count); i++)
+    for (size_t i = 0; i < MIN_OF (count, max_count); i++)
         json_array_append (ranked, all[i]);
     return ranked;
 }
@@ -94,7 +94,8 @@ cw_status_t slow_list_gather (const options_t *options, cw_client_t *client,
     broadcast_update (&all, &view.status, false);
     for (size_t i = 0; i < all.count; i++)
         all.members[i]->skipped = s_is_too_old (&view.status.members.items[i]);
-    broadcast_run (&all, "slow", MIN ((uint32_t) options->timeout_ms, BROADCAST_REPORT_MS));
+    broadcast_run (&all, "slow",
+                   (uint32_t) MIN_OF ((uint32_t) options->timeout_ms, BROADCAST_REPORT_MS));
     const cw_client_t *refuser = broadcast_refuser (&all);
     if (refuser != NULL)
         return call_fail (client, CW_FORBIDDEN, "%s", cw_error (refuser));

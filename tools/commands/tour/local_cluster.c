@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "store/folder.h"
 #include "tools/common/print.h"
 
@@ -77,7 +78,7 @@ static char *s_find_program (void)
 {
     char own[4096];
     ssize_t size = readlink ("/proc/self/exe", own, sizeof own - 1);
-    own[size > 0 ? size : 0] = 0;
+    own[MAX_OF (size, 0)] = 0;
     char *slash = strrchr (own, '/');
     if (!slash)
         return memory_string ("cartwheeld");

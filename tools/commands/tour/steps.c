@@ -5,6 +5,7 @@
 
 #include "cart_demo.h"
 #include "load.h"
+#include "messages/minmax.h"
 #include "tools/common/progress_bar.h"
 #include "tasks.h"
 #include "store/folder.h"
@@ -111,7 +112,7 @@ static int s_wait_hints (const steps_t *self, uint64_t hints)
     uint64_t limit_us = clock_now_us () + (uint64_t) self->tour->wait_s * 1000000;
     progress_bar_begin (&progress, "delivering", total);
     while (!local_cluster_hints (self->cluster, &hints) || hints) {
-        total = hints > total ? hints : total;
+        total = MAX_OF (hints, total);
         progress.total = total;
         progress_bar_show (&progress, total - hints);
         if (clock_now_us () > limit_us) {

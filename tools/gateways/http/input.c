@@ -11,6 +11,7 @@
 
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/base64.h"
 #include "tools/common/print.h"
 
@@ -249,9 +250,8 @@ static const row_t *s_find (input_t *self, bytes_t name)
     for (const row_t *row = s_rows; row->kind < HEADER; row++)
         if (row->on & self->on)
             buffer_print (&known, "%s%s", known.size ? ", " : "", row->name);
-    char *shown = print_ascii (
-        bytes_view (name.data, name.size < INPUT_SHOWN_BYTES ? name.size : INPUT_SHOWN_BYTES),
-        false);
+    char *shown =
+        print_ascii (bytes_view (name.data, MIN_OF (name.size, INPUT_SHOWN_BYTES)), false);
     const char *taken = known.size ? (const char *) known.data : "none";
     if (self->on & ON_JSON)
         s_refuse (self, print_format ("this %s does not take the member \"%s\"; it takes %s",

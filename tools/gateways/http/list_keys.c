@@ -6,11 +6,11 @@
  */
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "client/clock.h"
 #include "gateway.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/base64.h"
 #include "tools/common/print.h"
 
@@ -62,7 +62,7 @@ static cw_status_t s_list (listing_t *self, cw_client_t *client, key_prefetch_t 
     cw_page_t page = {0};
     uint32_t partition = pager->partition;
     bool prefetched = key_pager_is_prefetched (pager, prefetch);
-    pager->limit = (unsigned) MIN (self->limit - json_array_size (keys), LISTING_KEYS);
+    pager->limit = (unsigned) MIN_OF (self->limit - json_array_size (keys), LISTING_KEYS);
     cw_status_t status = key_pager_next_ahead (pager, client, prefetch, self->partitions, &page);
     if (prefetched && page.count > pager->limit) { /* It was asked for when more room was left. */
         bytes_clear (&pager->after);

@@ -8,6 +8,7 @@
 #include "client/short.h"
 #include "core/bytes_map.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "seen.h"
 #include "siblings_body.h"
 
@@ -102,7 +103,7 @@ static size_t s_assign_rounds (tagged_call_t *items, size_t count)
         bytes_t key = bytes_view (item->call.key.data, item->call.key.size);
         bool decides = s_is_over (item) && item->replace.method != REPLACE_MERGES;
         item->round = decides ? (*bytes_map_add (&keys, key, 0))++ : 0;
-        last = item->round > last ? item->round : last;
+        last = MAX_OF (item->round, last);
     }
     bytes_map_clear (&keys);
     return last;

@@ -9,11 +9,11 @@
 #include <event2/event.h>
 #include <inttypes.h>
 #include <netinet/tcp.h>
-#include <sys/param.h>
 #include <unistd.h>
 
 #include "intake.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/cli/command.h"
 #include "tools/gateways/redis/batches/batcher.h"
 #include "tools/gateways/redis/sentinel/subscriptions.h"
@@ -164,7 +164,7 @@ static bool s_is_due_to_close (const connection_t *self)
     if (has_work)
         return now_ms >= closing_since_ms + LISTENER_GRACE_MS;
     /* The time for which it has been idle counts toward its grace period. */
-    return now_ms >= MIN (closing_since_ms, self->active_ms) + LISTENER_GRACE_MS;
+    return now_ms >= MIN_OF (closing_since_ms, self->active_ms) + LISTENER_GRACE_MS;
 }
 
 /*  The next command's job, or NULL if it is incomplete. */
@@ -370,7 +370,7 @@ static uint64_t s_arrival_ms (const connection_t *self)
     struct tcp_info info = {0};
     if (now_ms < service->standstill_end_ms + (uint64_t) service->options->timeout_ms)
         getsockopt (self->caller.socket, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof info});
-    return now_ms - MIN (info.tcpi_last_data_recv, now_ms - 1);
+    return now_ms - MIN_OF (info.tcpi_last_data_recv, now_ms - 1);
 }
 
 /*  Notes whether the connection has caught up with its input, is idle, or has a pipeline. */
@@ -425,8 +425,8 @@ static void s_note_input (connection_t *self, size_t bytes)
     self->has_unread_input =
         bytes >= SMALL_REQUEST_BYTES && recv (self->caller.socket, &(char){0}, 1, MSG_PEEK) > 0;
     if (self->permit_until_ms > 0) {
-        uint64_t now_ms = clock_now_ms (), from_ms = MAX (self->permit_until_ms, now_ms);
-        self->permit_until_ms = MIN (from_ms + bytes / BYTES_PER_PERMIT_MS, now_ms + PERMIT_MS);
+        uint64_t now_ms = clock_now_ms (), from_ms = MAX_OF (self->permit_until_ms, now_ms);
+        self->permit_until_ms = MIN_OF (from_ms + bytes / BYTES_PER_PERMIT_MS, now_ms + PERMIT_MS);
     }
     caller_wake (&self->caller);
 }
@@ -627,8 +627,8 @@ void connections_begin_pass (connections_t *self)
     service->slice_exhausted = false;
     service->pass++;
     uint64_t now_ms = clock_now_ms (), timeout_ms = (uint64_t) service->options->timeout_ms;
-    if (now_ms >
-        self->pass_ms + (service->sentinel ? JOB_FAILOVER_MS : MAX (timeout_ms, STANDSTILL_MIN_MS)))
+    if (now_ms > self->pass_ms +
+                     (service->sentinel ? JOB_FAILOVER_MS : MAX_OF (timeout_ms, STANDSTILL_MIN_MS)))
         service->standstill_end_ms = now_ms;
     self->pass_ms = now_ms;
 }

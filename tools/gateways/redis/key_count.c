@@ -1,10 +1,9 @@
 /*  key_count.c - see key_count.h. */
 #include "key_count.h"
 
-#include <sys/param.h>
-
 #include "client/clock.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "scan_page.h"
 
 #define SAMPLE_COUNT 10000u
@@ -75,7 +74,7 @@ static void s_done (task_t *task)
     uint64_t now_ms = clock_now_ms ();
     s_estimate (self, self->service->keys);
     job_resume_all (&self->served);
-    self->due_ms = now_ms + REST_FACTOR * (1 + MIN (now_ms - self->began_ms, SAMPLE_MS));
+    self->due_ms = now_ms + REST_FACTOR * (1 + MIN_OF (now_ms - self->began_ms, SAMPLE_MS));
     if (!TAILQ_EMPTY (&self->later))
         s_begin (self);
 }

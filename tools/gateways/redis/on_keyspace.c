@@ -10,7 +10,6 @@
  */
 #include <inttypes.h>
 #include <stdio.h>
-#include <sys/param.h>
 
 #include "client/clock.h"
 #include "core/hash.h"
@@ -20,6 +19,7 @@
 #include "tools/cli/command.h"
 #include "tools/common/redis_layout.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/gateways/redis/batches/batcher.h"
 #include "scan_page.h"
 
@@ -95,7 +95,7 @@ static bool s_begin (job_t *self)
                      .page = {.database = everywhere ? 0 : self->database,
                               .everywhere = everywhere,
                               .pattern = options.pattern,
-                              .wanted = (size_t) MIN (options.count, LIMIT_KEYS_COUNT),
+                              .wanted = (size_t) MIN_OF (options.count, LIMIT_KEYS_COUNT),
                               .partitions = service->cluster.partitions,
                               .cursor = cursor}};
     service->listings++;
@@ -135,7 +135,8 @@ static int64_t s_written_ms (const job_t *job, const key_copy_t *key)
     uint64_t dated_ms = seen.hlc >> 16;
     if (key->read->has_revision && !HAS (get_reply, key->read, revision))
         return (int64_t) (dated_ms + BACKDATING_MS);
-    return (int64_t) MAX (dated_ms, MIN (key->read->revision / 1000, dated_ms + BACKDATING_MS));
+    return (int64_t) MAX_OF (dated_ms,
+                             MIN_OF (key->read->revision / 1000, dated_ms + BACKDATING_MS));
 }
 
 /*  Returns true if the flush must leave a key that was written at this time of clock_now_ms. */
@@ -148,7 +149,7 @@ static bool s_spares (const walk_t *walk, int64_t written_ms)
         caller_may_hide_hang_up (root->caller))
         return true;
     /* In a pipeline, the client may have left long before the flush began. */
-    return written_ms > MIN (began_ms, (int64_t) root->command.arrived_ms + timeout_ms) &&
+    return written_ms > MIN_OF (began_ms, (int64_t) root->command.arrived_ms + timeout_ms) &&
            caller_has_left (root->caller);
 }
 
@@ -158,7 +159,7 @@ static void s_delete (action_t *self, key_copy_t *key)
     const job_t *job = (job_t *) self;
     walk_t *walk = job->parent->verb_state;
     if (key->read->now > 0)
-        walk->offset_ms = MAX (walk->offset_ms, key->now_ms - (int64_t) clock_now_ms ());
+        walk->offset_ms = MAX_OF (walk->offset_ms, key->now_ms - (int64_t) clock_now_ms ());
     if (key->read->now == 0 || !s_spares (walk, s_written_ms (job, key) - walk->offset_ms))
         key_copy_delete (key);
     else if (key->type != KEY_NONE)

@@ -3,13 +3,13 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "client/key_pager.h"
 #include "core/hash.h"
 #include "core/sealed_key.h"
 #include "tools/common/redis_layout.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "store_error.h"
 #include "tools/gateways/redis/commands/pattern.h"
 
@@ -29,7 +29,7 @@ static cw_status_t s_learn_width (scan_page_t *self, cw_client_t *client, uint32
 {
     cw_page_t sample = {0};
     cw_status_t status = cw_keys (client, partition, (cw_bytes_t){0}, SMALL_COUNT, &sample);
-    self->width = sample.next.size > 0 ? 1 : MAX (AHEAD_KEYS_COUNT / (sample.count + 1), 1);
+    self->width = sample.next.size > 0 ? 1 : MAX_OF (AHEAD_KEYS_COUNT / (sample.count + 1), 1);
     cw_page_clear (&sample);
     return status;
 }
@@ -37,9 +37,9 @@ static cw_status_t s_learn_width (scan_page_t *self, cw_client_t *client, uint32
 /*  Returns how many of the next partitions the page is likely to need, after `walked` of them. */
 static size_t s_count_needed (const scan_page_t *self, uint32_t next, uint32_t walked)
 {
-    size_t room = self->wanted - MIN (self->count, self->wanted);
+    size_t room = self->wanted - MIN_OF (self->count, self->wanted);
     size_t needed = self->count > 0 ? room * walked / self->count : KEY_PREFETCH_COUNT;
-    return MIN (needed, MIN (KEY_PREFETCH_COUNT, self->partitions - next));
+    return MIN_OF (needed, MIN_OF (KEY_PREFETCH_COUNT, self->partitions - next));
 }
 
 /* ---- the walk ---- */
@@ -129,7 +129,7 @@ static bool s_go_on (scan_page_t *self, cw_client_t *client, key_prefetch_t *pre
     if (self->status != CW_OK || clock_now_ms () >= s_until_ms (self, began_ms))
         return false;
     if (needed > 1 && self->width > 1)
-        key_pager_prefetch (pager, client, prefetch, MIN (needed, self->width));
+        key_pager_prefetch (pager, client, prefetch, MIN_OF (needed, self->width));
     return true;
 }
 
@@ -146,7 +146,7 @@ static void s_walk (scan_page_t *self, cw_client_t *client)
     pattern_init (&pattern, self->pattern);
     while (self->cursor < SCAN_PAGE_CURSORS_COUNT) {
         pager.limit =
-            listed.next.size ? ASKED_COUNT : (unsigned) MIN (self->wanted + 1, ASKED_COUNT);
+            listed.next.size ? ASKED_COUNT : (unsigned) MIN_OF (self->wanted + 1, ASKED_COUNT);
         if (self->cursor != first && prefetch.taken == prefetch.count &&
             !s_go_on (self, client, &prefetch, &pager, began_ms))
             break;
@@ -154,8 +154,9 @@ static void s_walk (scan_page_t *self, cw_client_t *client)
         if (self->status != CW_OK ||
             s_take (self, client, &pattern, &listed, s_until_ms (self, began_ms)))
             break;
-        self->cursor = listed.next.size ? MAX (first, sealed_key_hash (pager.after) >> DROPPED_BITS)
-                                        : pager.partition * width;
+        self->cursor = listed.next.size
+                           ? MAX_OF (first, sealed_key_hash (pager.after) >> DROPPED_BITS)
+                           : pager.partition * width;
     }
     pattern_clear (&pattern);
     bytes_clear (&pager.after);

@@ -2,9 +2,9 @@
 #include "fair_queue.h"
 
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 #define CLASS_FACTOR 4u /* between the sizes of two classes */
 #define LATE_SHARE 4u   /* A plain request is late after this share of its time-out. */
@@ -31,7 +31,7 @@ void fair_queue_init (fair_queue_t *self, size_t max_places, uint64_t timeout_ms
     for (size_t kind = 0; kind < FLOW_KINDS_COUNT; kind++) {
         window_init (&self->windows[kind], max_places);
         if (kind != FLOW_SMALL)
-            self->windows[kind].size = MIN (s_first_places[kind], (double) max_places);
+            self->windows[kind].size = MIN_OF (s_first_places[kind], (double) max_places);
     }
 }
 
@@ -49,7 +49,7 @@ void fair_queue_clear (fair_queue_t *self)
 static flow_t *s_classify (fair_queue_t *self, fair_entry_t *entry)
 {
     uint64_t read_bytes = reply_sizes_guess (&self->sizes, entry->read);
-    entry->bytes = MAX (entry->sent_bytes, read_bytes);
+    entry->bytes = MAX_OF (entry->sent_bytes, read_bytes);
     flow_t wanted = {.user = entry->user, .bulk = entry->bulk}, *flow;
     wanted.patient = entry->patient;
     wanted.two_ended = entry->two_ended;
@@ -181,7 +181,7 @@ long fair_queue_wait_ms (const fair_queue_t *self, long max_ms)
 {
     for (flow_t *flow = TAILQ_FIRST (&self->flows); flow; flow = TAILQ_NEXT (flow, link))
         if (!TAILQ_EMPTY (&flow->waiting))
-            return MIN (max_ms, LOOK_MS);
+            return MIN_OF (max_ms, LOOK_MS);
     return max_ms;
 }
 
@@ -224,7 +224,7 @@ void fair_queue_take (fair_queue_t *self, const fair_entry_t *entry, const dispa
 {
     flow_kind_t kind = entry->flow->kind;
     window_t *window = &self->windows[kind];
-    uint64_t timeout_ms = MAX (self->timeout_ms, job->timeout_ms);
+    uint64_t timeout_ms = MAX_OF (self->timeout_ms, job->timeout_ms);
     const window_sample_t sample = {.began_ms = began_ms,
                                     .ended_ms = now_ms,
                                     .limit_ms = timeout_ms / LATE_SHARE,
@@ -246,5 +246,5 @@ void fair_queue_take (fair_queue_t *self, const fair_entry_t *entry, const dispa
              (job->request.write || kind == FLOW_SMALL)) /* A read proves no room for a write. */
         window_take (window, WINDOW_SUCCESS, &sample);
     if (kind != FLOW_SMALL && 2 * (double) sample.flying < size)
-        window->size = MIN (window->size, MAX (size, s_first_places[kind]));
+        window->size = MIN_OF (window->size, MAX_OF (size, s_first_places[kind]));
 }

@@ -12,11 +12,11 @@
 #include <string.h>
 #include <strings.h>
 #include <sys/epoll.h>
-#include <sys/param.h>
 #include <unistd.h>
 
 #include "client/clock.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 #define HTTP_SERVER_HURRIED_COUNT 16u /* polls without a wait; each may move 16 KB of a value */
 #define HTTP_SERVER_SPARE_COUNT 64u   /* connections beyond those of the options */
@@ -253,7 +253,7 @@ uint64_t http_server_waited_ms (struct MHD_Connection *connection)
     struct tcp_info info = {0};
     getsockopt (guest->socket, IPPROTO_TCP, TCP_INFO, &info, &(socklen_t){sizeof info});
     uint64_t idle_ms = clock_now_ms () - guest->served_ms;
-    return MIN (info.tcpi_last_data_recv, idle_ms);
+    return MIN_OF (info.tcpi_last_data_recv, idle_ms);
 }
 
 void http_server_note_served (struct MHD_Connection *connection)

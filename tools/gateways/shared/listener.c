@@ -8,11 +8,11 @@
 #include <netinet/tcp.h>
 #include <stdlib.h>
 #include <strings.h>
-#include <sys/param.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
 #include "client/clock.h"
+#include "messages/minmax.h"
 #include "tools/common/host_address.h"
 #include "tools/common/print.h"
 
@@ -229,12 +229,12 @@ size_t listener_make_room (size_t connections)
     rlim_t wanted = connections + SPARE_FILES;
     if (getrlimit (RLIMIT_NOFILE, &limit) || limit.rlim_cur >= wanted)
         return connections;
-    const struct rlimit raised = {MIN (limit.rlim_max, wanted), limit.rlim_max};
+    const struct rlimit raised = {MIN_OF (limit.rlim_max, wanted), limit.rlim_max};
     if (raised.rlim_cur == limit.rlim_cur || setrlimit (RLIMIT_NOFILE, &raised) == 0)
         limit = raised;
     else
         command_say ("the kernel refused to raise the limit of open files (%s), so fewer clients "
                      "can connect; raise `ulimit -n` before the gateway starts",
                      strerror (errno));
-    return limit.rlim_cur - MIN (SPARE_FILES, limit.rlim_cur / 2);
+    return limit.rlim_cur - MIN_OF (SPARE_FILES, limit.rlim_cur / 2);
 }

@@ -6,11 +6,11 @@
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
-#include <sys/param.h>
 #include <sys/stat.h>
 
 #include "client/clock.h"
 #include "core/hash.h"
+#include "messages/minmax.h"
 #include "messages/text_file.h"
 #include "tools/common/print.h"
 #include "tools/common/timestamp.h"
@@ -60,7 +60,7 @@ static uint64_t s_time_ms (const ASN1_TIME *time)
 {
     struct tm date;
     time_t seconds = ASN1_TIME_to_tm (time, &date) ? timegm (&date) : 0;
-    return 1000 * (uint64_t) MAX (seconds, 1);
+    return 1000 * (uint64_t) MAX_OF (seconds, 1);
 }
 
 /*  Returns false if the file has no certificate, or a damaged one. */
@@ -129,8 +129,8 @@ static void s_take_chain (reading_t *reading)
         PEM_write_bio_X509 (pem, one);
         if (i >= needed)
             continue;
-        reading->begin_ms = MAX (reading->begin_ms, s_time_ms (X509_get0_notBefore (one)));
-        reading->expiry_ms = MIN (reading->expiry_ms, s_time_ms (X509_get0_notAfter (one)));
+        reading->begin_ms = MAX_OF (reading->begin_ms, s_time_ms (X509_get0_notBefore (one)));
+        reading->expiry_ms = MIN_OF (reading->expiry_ms, s_time_ms (X509_get0_notAfter (one)));
     }
     char *text = NULL;
     size_t size = (size_t) BIO_get_mem_data (pem, &text);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/print.h"
 
 constexpr uint64_t FEED_BEAT_MS = 10'000; /* between two heartbeats */
@@ -41,7 +42,7 @@ static ssize_t s_read (void *argument, uint64_t position, char *buffer, size_t m
     if (!reader->text)
         s_load (reader);
     size_t left = reader->size - reader->sent;
-    size_t size = left < max ? left : max;
+    size_t size = MIN_OF (left, max);
     memcpy (buffer, reader->text + reader->sent, size);
     reader->sent += size;
     if (reader->sent == reader->size) {

@@ -4,10 +4,10 @@
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "client/blocking.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/print.h"
 
 constexpr uint64_t INSPECTION_MS = 3'000;
@@ -24,7 +24,7 @@ static json_t *s_digest (bytes_t raw)
     char text[2 * 16 + 1];
     if (raw.size < 2 || raw.data[0] != 0xc4) /* MessagePack: bin of up to 255 bytes */
         return json_null ();
-    size_t size = MIN (raw.size - 2, sizeof text / 2);
+    size_t size = MIN_OF (raw.size - 2, sizeof text / 2);
     return json_string (sodium_bin2hex (text, sizeof text, raw.data + 2, size));
 }
 

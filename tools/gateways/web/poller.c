@@ -8,6 +8,7 @@
 #include "client/routing/directory.h"
 #include "client/routing/failover.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/print.h"
 #include "tools/cli/command.h"
 #include "tools/cli/node_view.h"
@@ -384,7 +385,7 @@ static void s_take_plan (poller_t *self, const target_t *target, const contact_t
     self->moves = contact->answer.plan.moves;
     self->plan_ring_version = poller_status (target)->version;
     uint64_t pause_ms = POLLER_PLAN_PAUSE * (contact->answered_us - contact->asked_us) / 1000;
-    self->plan_due_ms = clock_now_ms () + (pause_ms < POLLER_PLAN_MS ? pause_ms : POLLER_PLAN_MS);
+    self->plan_due_ms = clock_now_ms () + MIN_OF (pause_ms, POLLER_PLAN_MS);
 }
 
 static void s_take (poller_t *self, target_t *target, contact_t *contact)

@@ -3,6 +3,8 @@
 
 #include <math.h>
 
+#include "messages/minmax.h"
+
 /*  The parts of slots that the transfers have copied, added up. */
 static double s_copied (moving_slots_t transfers)
 {
@@ -18,7 +20,7 @@ static double s_copied (moving_slots_t transfers)
 void rebalance_note (rebalance_t *self, uint64_t now_ms, uint64_t moves,
                      const status_reply_t *status, moving_slots_t transfers)
 {
-    uint64_t left = status->steps > moves ? status->steps : moves;
+    uint64_t left = MAX_OF (status->steps, moves);
     for (size_t i = 0; i < status->members.count; i++)
         left += status->members.items[i].rebuilding;
     if (left < transfers.count) /* They come from other replies than `status`. */

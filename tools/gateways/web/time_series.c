@@ -3,9 +3,9 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 struct history_node {
     char *name;
@@ -29,7 +29,7 @@ unsigned history_step_ms (history_span_t span)
 /*  Returns the newest step that is shown. Within HISTORY_MINUTES' step, each node is polled. */
 static uint64_t s_last_step (history_span_t span, uint64_t now_ms)
 {
-    return (now_ms - MIN (now_ms, s_spans[HISTORY_MINUTES].step_ms)) / s_spans[span].step_ms;
+    return (now_ms - MIN_OF (now_ms, s_spans[HISTORY_MINUTES].step_ms)) / s_spans[span].step_ms;
 }
 
 int64_t history_age_ms (history_span_t span, uint64_t now_ms)

@@ -9,6 +9,7 @@
 #include "core/hash.h"
 #include "core/key/object.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tests/tools/command_line.h"
 #include "tools/gateways/redis/connection.h"
 #include "tools/gateways/redis/batches/job_queue.h"
@@ -311,7 +312,7 @@ static void s_wait (long left_ms)
     while (left_ms > 0) {
         long max_ms =
             s_rig.serves ? SERVICE_MS - (long) (s_rig.now_us / 1000 % SERVICE_MS) : TICK_MS;
-        long wait_ms = batcher_wait_ms (s_rig.service.batcher, left_ms < max_ms ? left_ms : max_ms);
+        long wait_ms = batcher_wait_ms (s_rig.service.batcher, MIN_OF (left_ms, max_ms));
         wait_ms += wait_ms == 0;
         s_rig.now_us += 1000 * (uint64_t) wait_ms;
         left_ms -= wait_ms;

@@ -1,4 +1,5 @@
 /*  test_concurrency_limit.c - a gateway with an endless backlog before one queue, in virtual time. */
+#include "messages/minmax.h"
 #include "tests/tools/cases.h"
 #include "tools/gateways/redis/batches/concurrency_limit.h"
 
@@ -41,7 +42,7 @@ static uint64_t s_run (const scene_t *scene, uint64_t *wait_ms)
                concurrency_limit_admits (&concurrency_limit, scene->lane, now_ms)) {
             size_t at = order[count++];
             uint64_t service_us = changed ? scene->service_us : 1000;
-            free_us = service_us + (free_us > 1000 * now_ms ? free_us : 1000 * now_ms);
+            free_us = service_us + MAX_OF (free_us, 1000 * now_ms);
             open[at].request = (concurrency_limit_request_t){.lane = scene->lane};
             open[at].served = scene->stuck == 0 || ++sent % scene->stuck > 0;
             open[at].answer_ms = free_us / 1000 + changed * scene->distance_ms;

@@ -1,6 +1,6 @@
 /*  test_resp_parser.c - a client's bytes give the same commands, however they are cut. */
-#include <sys/param.h>
 
+#include "messages/minmax.h"
 #include "tests/tools/cases.h"
 #include "tools/gateways/redis/jobs/resp_parser.h"
 
@@ -12,7 +12,8 @@ static void s_parse (const char *input, size_t step, bool before_auth)
     parser.before_auth = before_auth;
     while (*input && !parser.error) {
         words_t words;
-        input += resp_parser_feed (&parser, bytes_view (input, MIN (step, strlen (input))), &words);
+        input +=
+            resp_parser_feed (&parser, bytes_view (input, MIN_OF (step, strlen (input))), &words);
         for (size_t i = 0; i < words.count; i++)
             cases_note ("[%.*s]%s", SHOWN (words.items[i]), i + 1 == words.count ? ";" : "");
         free (words.items);

@@ -3,11 +3,11 @@
 
 #include <assert.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "lanes.h"
 #include "lazy_renewal.h"
 #include "key_turn.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t RUN_MS = 10; /* After this time, a batch takes no further command or EXEC. */
 /* A batch that computes longer is refused, as it holds up all clients. */
@@ -187,7 +187,7 @@ void batch_end (batch_t *self)
         queue->repeats = 0;
         queue->defeated_ms = self->bypasses_turn ? queue->defeated_ms : 0;
         queue->folds_counter = queue->unreadable = false;
-        queue->max_command_groups = MIN (2 * queue->max_command_groups, COMMAND_GROUPS_COUNT);
+        queue->max_command_groups = MIN_OF (2 * queue->max_command_groups, COMMAND_GROUPS_COUNT);
     }
     key_turn_note_batch_end (queue);
     batch_finish_jobs (self, NULL);

@@ -2,9 +2,9 @@
 #include "batch_request.h"
 
 #include <assert.h>
-#include <sys/param.h>
 
 #include "client/dispatch/downgrade.h"
+#include "messages/minmax.h"
 #include "doubtful_read.h"
 #include "lanes.h"
 #include "lazy_renewal.h"
@@ -84,8 +84,8 @@ static uint32_t s_extension_ms (order_t *order)
 void batch_request_send (batch_t *self, cw_op_t op, void (*done) (order_t *))
 {
     batcher_t *batcher = self->queue->batcher;
-    int timeout_ms = MAX ((int) lanes_timeout_ms (batch_first_job (self)),
-                          MIN (batcher->service->options->timeout_ms, REQUEST_MIN_MS));
+    int timeout_ms = MAX_OF ((int) lanes_timeout_ms (batch_first_job (self)),
+                             MIN_OF (batcher->service->options->timeout_ms, REQUEST_MIN_MS));
     GIVE (request, &self->request, key, self->queue->key);
     if (op == CW_GET)
         ordering_describe_read (self, &self->request);

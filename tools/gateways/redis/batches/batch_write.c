@@ -2,11 +2,11 @@
 #include "batch_write.h"
 
 #include <assert.h>
-#include <sys/param.h>
 
 #include "batch_request.h"
 #include "core/hash.h"
 #include "core/key/context.h"
+#include "messages/minmax.h"
 #include "fast_path.h"
 #include "key_turn.h"
 #include "lanes.h"
@@ -259,7 +259,7 @@ static void s_remember (batch_t *self, const write_reply_t *written)
         queue->floor_until_ms = 0;
     else /* The reply to an `expire` has no context, so the floor lacks the new expiry time. */
         queue->floor_until_ms = self->began_ms + LIMIT_PURGE_WAIT_MS +
-                                (uint64_t) MAX (self->copy.expiry_ms - self->copy.now_ms, 0);
+                                (uint64_t) MAX_OF (self->copy.expiry_ms - self->copy.now_ms, 0);
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
         if (job->changed)
             job_queue_use (

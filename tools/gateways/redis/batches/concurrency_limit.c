@@ -1,7 +1,7 @@
 /*  concurrency_limit.c - see concurrency_limit.h. */
 #include "concurrency_limit.h"
 
-#include <sys/param.h>
+#include "messages/minmax.h"
 
 constexpr uint64_t UNIT_MIN_MS = 100;
 #define TIMEOUT_UNITS 30u
@@ -21,7 +21,7 @@ constexpr uint64_t UNIT_MIN_MS = 100;
 
 void concurrency_limit_init (concurrency_limit_t *self, uint64_t timeout_ms)
 {
-    *self = (concurrency_limit_t){.unit_ms = MAX (timeout_ms / TIMEOUT_UNITS, UNIT_MIN_MS)};
+    *self = (concurrency_limit_t){.unit_ms = MAX_OF (timeout_ms / TIMEOUT_UNITS, UNIT_MIN_MS)};
     for (size_t lane = 0; lane < LANES_COUNT; lane++) {
         TAILQ_INIT (&self->windows[lane].counted);
         self->windows[lane].limit = FIRST_COUNT;
@@ -51,7 +51,7 @@ bool concurrency_limit_admits (concurrency_limit_t *self, lane_t lane, uint64_t 
 /*  Returns the limit without the part that is not in use. */
 static double s_used (const concurrency_limit_window_t *window)
 {
-    return MIN (window->limit, MAX ((double) window->count + 1, FIRST_COUNT));
+    return MIN_OF (window->limit, MAX_OF ((double) window->count + 1, FIRST_COUNT));
 }
 
 /*  As in TCP, the answers of one round trip halve the window at most, because they all tell of the
@@ -70,8 +70,8 @@ void concurrency_limit_open (concurrency_limit_t *self, concurrency_limit_reques
 
 static void s_shrink (concurrency_limit_window_t *window, double step, double min)
 {
-    min = MAX (MIN (min, window->limit), MIN_COUNT);
-    window->limit = MAX (s_used (window) - step, min);
+    min = MAX_OF (MIN_OF (min, window->limit), MIN_COUNT);
+    window->limit = MAX_OF (s_used (window) - step, min);
 }
 
 void concurrency_limit_shrink (concurrency_limit_t *self, lane_t lane)
@@ -103,9 +103,9 @@ void concurrency_limit_close (concurrency_limit_t *self, concurrency_limit_reque
     /* Other gateways may cause that delay, so the new distance leaves little room for a queue. */
     if (window->limit <= MIN_COUNT && *late_ms > 0 && took_ms > allowance_ms &&
         now_ms >= *late_ms + DISTANT_UNITS * self->unit_ms)
-        *shortest_ms = MAX (*shortest_ms,
-                            MIN (took_ms - allowance_ms / 2, DISTANCE_MAX_UNITS * self->unit_ms));
-    *shortest_ms = MIN (*shortest_ms, took_ms);
+        *shortest_ms = MAX_OF (
+            *shortest_ms, MIN_OF (took_ms - allowance_ms / 2, DISTANCE_MAX_UNITS * self->unit_ms));
+    *shortest_ms = MIN_OF (*shortest_ms, took_ms);
     uint64_t waited_ms = took_ms - *shortest_ms;
     if (waited_ms <= allowance_ms) {
         *late_ms = 0;

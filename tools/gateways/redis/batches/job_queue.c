@@ -3,11 +3,11 @@
 
 #include <assert.h>
 #include <stdlib.h>
-#include <sys/param.h>
 #include <xxhash.h>
 
 #include "lanes.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/gateways/redis/jobs/key_patterns.h"
 
 /* ---- the table ---- */
@@ -113,7 +113,7 @@ size_t job_queue_count_earliest (const job_queue_t *queue, size_t count)
     for (const job_queue_t *other = LIST_FIRST (&self->buckets[s_bucket (self, queue->key)]); other;
          other = LIST_NEXT (other, bucket))
         if (other != queue && bytes_equal (other->key, queue->key))
-            oldest_us = MIN (oldest_us, s_oldest_us (other));
+            oldest_us = MIN_OF (oldest_us, s_oldest_us (other));
     if (oldest_us == UINT64_MAX ||
         clock_now_us () < oldest_us + 1000 * self->concurrency_limit.unit_ms)
         return count;
@@ -157,7 +157,7 @@ long job_queue_wait_ms (const batcher_t *self, long max_ms)
     for (job_queue_t *queue = TAILQ_FIRST (&self->resting); queue;
          queue = TAILQ_NEXT (queue, resting)) {
         long left_ms = (long) (queue->resume_ms - clock_now_ms ());
-        max_ms = MIN (max_ms, MAX (left_ms, 0));
+        max_ms = MIN_OF (max_ms, MAX_OF (left_ms, 0));
     }
     return fair_queue_wait_ms (&self->due, max_ms);
 }

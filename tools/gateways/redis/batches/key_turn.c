@@ -2,9 +2,9 @@
 #include "key_turn.h"
 
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 constexpr uint64_t RIVAL_MS = 10'000;
 constexpr uint64_t PERIOD_MS = 500;
@@ -47,7 +47,7 @@ static void s_leave_gap (job_queue_t *queue)
     const rival_t *rival = &batcher->rivals[hash % RIVALS_COUNT];
     uint64_t left_ms = PERIOD_MS - (now_ms + batcher->lead_ms) % PERIOD_MS;
     if (rival->hash == hash && now_ms < rival->gaps_ms && left_ms <= GAP_MS)
-        queue->resume_ms = MAX (queue->resume_ms, now_ms + left_ms);
+        queue->resume_ms = MAX_OF (queue->resume_ms, now_ms + left_ms);
 }
 
 bool key_turn_is_wanted (const job_queue_t *queue)
@@ -187,8 +187,8 @@ long key_turn_wait_ms (const batcher_t *batcher, long max_ms)
         if (s_is_held (queue)) {
             uint64_t ends_ms =
                 queue->turn.phase == TURN_LINGERS ? queue->readers.until_ms : UINT64_MAX;
-            long left_ms = (long) (MIN (queue->turn.keep_ms, ends_ms) - clock_now_ms ());
-            max_ms = MIN (max_ms, MAX (left_ms, 0));
+            long left_ms = (long) (MIN_OF (queue->turn.keep_ms, ends_ms) - clock_now_ms ());
+            max_ms = MIN_OF (max_ms, MAX_OF (left_ms, 0));
         }
     return max_ms;
 }

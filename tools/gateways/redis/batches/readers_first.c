@@ -1,9 +1,8 @@
 /*  readers_first.c - see readers_first.h. */
 #include "readers_first.h"
 
-#include <sys/param.h>
-
 #include "ordering.h"
+#include "messages/minmax.h"
 
 #define LARGE_COUNT 1000u /* items; from here on, a write takes many times as long as a read */
 constexpr uint64_t TIME_MAX_MS = 1'000; /* It fits into a turn, beside its write. */
@@ -13,7 +12,7 @@ constexpr uint64_t TIME_MAX_MS = 1'000; /* It fits into a turn, beside its write
 static uint64_t s_budget_ms (const service_t *service)
 {
     uint64_t budget_ms = (uint64_t) service->options->timeout_ms / 4;
-    return service->max_wait_ms > 0 ? MIN (budget_ms, service->max_wait_ms / 2) : budget_ms;
+    return service->max_wait_ms > 0 ? MIN_OF (budget_ms, service->max_wait_ms / 2) : budget_ms;
 }
 
 void readers_first_note_write (const batch_t *batch)
@@ -27,7 +26,8 @@ void readers_first_note_write (const batch_t *batch)
     uint64_t now_ms = clock_now_ms ();
     uint64_t latest_ms = TAILQ_FIRST (&batch->taken)->root->command.arrived_ms +
                          s_budget_ms (queue->batcher->service);
-    queue->readers.until_ms = MIN (now_ms + MIN (now_ms - batch->began_ms, TIME_MAX_MS), latest_ms);
+    queue->readers.until_ms =
+        MIN_OF (now_ms + MIN_OF (now_ms - batch->began_ms, TIME_MAX_MS), latest_ms);
 }
 
 size_t readers_first_plan (job_queue_t *queue, method_t *method)
@@ -42,6 +42,6 @@ size_t readers_first_plan (job_queue_t *queue, method_t *method)
         return reads;
     if (rests) /* The last batch's readers have only just got their replies. */
         queue->resume_ms =
-            MAX (queue->resume_ms, now_ms + 1 + (readers->until_ms - now_ms) / REST_ONE_IN);
+            MAX_OF (queue->resume_ms, now_ms + 1 + (readers->until_ms - now_ms) / REST_ONE_IN);
     return ordering_plan (queue, method);
 }

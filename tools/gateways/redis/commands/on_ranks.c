@@ -1,9 +1,9 @@
 /*  on_ranks.c - the commands on the order of a sorted set; pure (verb.h). */
 #include <math.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "pattern.h"
 #include "ranking.h"
 #include "verb.h"
@@ -49,8 +49,8 @@ static bool s_read_options (action_t *self, range_options_t *options)
 /*  Returns `count` of the ranks after `skipped` of them, or fewer. REV counts from the highest. */
 static ranks_t s_slice (ranks_t all, int given, uint64_t skipped, uint64_t count)
 {
-    skipped = MIN (skipped, all.end - all.first);
-    count = MIN (count, all.end - all.first - skipped);
+    skipped = MIN_OF (skipped, all.end - all.first);
+    count = MIN_OF (count, all.end - all.first - skipped);
     size_t first = given & REV ? all.end - skipped - count : all.first + skipped;
     return (ranks_t){first, first + count};
 }
@@ -62,7 +62,7 @@ static bool s_select_by_rank (action_t *self, key_copy_t *key, int given, ranks_
         !action_check_type (self, key, KEY_ZSET))
         return false;
     size_t count = ranking_count (key);
-    first = first < 0 ? MAX ((int64_t) count + first, 0) : first;
+    first = first < 0 ? MAX_OF ((int64_t) count + first, 0) : first;
     last = last < 0 ? (int64_t) count + last : last;
     *ranks = s_slice ((ranks_t){0, count}, given, (uint64_t) first,
                       first > last ? 0 : (uint64_t) (last - first) + 1);
@@ -201,11 +201,11 @@ static void s_plan_by_score (const action_t *self, rank_plan_t *plan, range_opti
         return;
     double low = min.open ? nextafter (min.score, HUGE_VAL) : min.score;
     double high = max.open ? nextafter (max.score, -HUGE_VAL) : max.score;
-    int64_t first = MIN (options.offset, LIMIT_RANK);
+    int64_t first = MIN_OF (options.offset, LIMIT_RANK);
     rank_plan_bounds (plan, low, high);
     if (lists && first >= 0 && options.limit != 0)
         s_plan_slice (plan, options.given, low, high, first,
-                      options.limit < 0 ? -1 : first + MIN (options.limit, LIMIT_RANK) - 1);
+                      options.limit < 0 ? -1 : first + MIN_OF (options.limit, LIMIT_RANK) - 1);
 }
 
 static void s_plan_range (action_t *self, rank_plan_t *plan)

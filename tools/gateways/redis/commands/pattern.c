@@ -2,9 +2,9 @@
 #include "pattern.h"
 
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 /*  Passes over a class, after its `[`. The pattern's end closes it too. */
 static bool s_in_class (bytes_t pattern, size_t *at, uint8_t byte)
@@ -20,7 +20,7 @@ static bool s_in_class (bytes_t pattern, size_t *at, uint8_t byte)
             last = pattern.data[*at + 1];
             *at += 2;
         }
-        found |= byte >= MIN (first, last) && byte <= MAX (first, last);
+        found |= byte >= MIN_OF (first, last) && byte <= MAX_OF (first, last);
     }
     return found != negated;
 }

@@ -4,9 +4,9 @@
 #include <float.h>
 #include <math.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/key_copy.h"
 
 typedef struct rank_move {
@@ -26,7 +26,7 @@ void rank_plan_clear (rank_plan_t *self)
 
 void rank_plan_remove (rank_plan_t *self, uint64_t count)
 {
-    self->margin = (uint32_t) MIN (self->margin + MIN (count, LIMIT_RANK), LIMIT_RANK);
+    self->margin = (uint32_t) MIN_OF (self->margin + MIN_OF (count, LIMIT_RANK), LIMIT_RANK);
 }
 
 void rank_plan_move (rank_plan_t *self, bytes_t name, double score, bool adds)
@@ -39,7 +39,7 @@ void rank_plan_move (rank_plan_t *self, bytes_t name, double score, bool adds)
 /*  The protocol has no infinity. */
 static double s_finite (double score)
 {
-    return score > -DBL_MAX ? MIN (score, DBL_MAX) : -DBL_MAX;
+    return score > -DBL_MAX ? MIN_OF (score, DBL_MAX) : -DBL_MAX;
 }
 
 /*  Takes the span. Many clients ask for the same one, which then gets the widest margin. */
@@ -51,7 +51,7 @@ static void s_add (rank_plan_t *self, rank_span_t span, uint32_t margin)
     for (size_t i = 0; i < spans->count; i++) {
         span.margin = spans->items[i].margin;
         if (codec_equal (&rank_span_schema, &span, &spans->items[i])) {
-            spans->items[i].margin = MAX (span.margin, margin);
+            spans->items[i].margin = MAX_OF (span.margin, margin);
             return;
         }
     }
@@ -71,8 +71,8 @@ static rank_span_t s_span (double min, double max, int64_t first, int64_t last)
         GIVE (rank_span, &span, min, s_finite (min));
     if (max < HUGE_VAL)
         GIVE (rank_span, &span, max, s_finite (max));
-    GIVE (rank_span, &span, first, MAX (MIN (first, limit), -limit));
-    GIVE (rank_span, &span, last, MAX (MIN (last, limit), -limit));
+    GIVE (rank_span, &span, first, MAX_OF (MIN_OF (first, limit), -limit));
+    GIVE (rank_span, &span, last, MAX_OF (MIN_OF (last, limit), -limit));
     return span;
 }
 

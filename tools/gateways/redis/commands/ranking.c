@@ -2,9 +2,9 @@
 #include "ranking.h"
 
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/redis_layout.h"
 
 static ranked_t s_ranked (const item_t *item)
@@ -113,7 +113,7 @@ ranks_t ranking_between (key_copy_t *key, redis_score_bound_t min, redis_score_b
 {
     size_t first = s_count_exactly (key, (ranked_t){.score = min.score}, min.open);
     size_t end = s_count_exactly (key, (ranked_t){.score = max.score}, !max.open);
-    return (ranks_t){first, MAX (first, end)};
+    return (ranks_t){first, MAX_OF (first, end)};
 }
 
 const ranked_t *ranking_members (key_copy_t *key, ranks_t ranks)

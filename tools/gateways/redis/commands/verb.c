@@ -5,10 +5,10 @@
 #include <inttypes.h>
 #include <stdckdint.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "core/bytes_map.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/redis_layout.h"
 
 const verb_t *verb_find (const verb_t *table, bytes_t name)
@@ -187,7 +187,7 @@ bool action_check_names (action_t *self, const key_copy_t *key, key_type_t type,
     size_t count = key->count + key->omitted;
     bool fits = true;
     bytes_map_t fresh;
-    bytes_map_init (&fresh, MIN (self->count, LIMIT_FIELDS_COUNT + 1));
+    bytes_map_init (&fresh, MIN_OF (self->count, LIMIT_FIELDS_COUNT + 1));
     for (size_t i = word; i < self->count && fits; i += type == KEY_SET ? 1 : 2) {
         bytes_t name = self->words[i];
         if (!key_copy_name_fits (type, name))

@@ -2,8 +2,8 @@
 #include "refusal.h"
 
 #include <ctype.h>
-#include <sys/param.h>
 
+#include "messages/minmax.h"
 #include "tools/gateways/redis/commands/pattern.h"
 
 constexpr uint64_t NAME_BYTES = 32;
@@ -49,7 +49,7 @@ static const struct {
 static bool s_is_among (bytes_t word, const char *patterns)
 {
     uint8_t name[NAME_BYTES];
-    size_t size = MIN (word.size, sizeof name);
+    size_t size = MIN_OF (word.size, sizeof name);
     for (size_t i = 0; i < size; i++)
         name[i] = (uint8_t) tolower (word.data[i]);
     for (const char *at = patterns; *at; at += *at == ' ') {

@@ -3,10 +3,10 @@
 
 #include <ctype.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 #include "tools/common/resp.h"
 
 constexpr uint64_t SIZE_BYTES = 4;
@@ -80,7 +80,7 @@ static bool s_take_word (buffer_t *words, bytes_t line, size_t *at)
 
 static bool s_is_http (bytes_t line)
 {
-    bytes_t head = bytes_view (line.data, MIN (line.size, 5));
+    bytes_t head = bytes_view (line.data, MIN_OF (line.size, 5));
     const uint8_t *blank = memchr (line.data, ' ', line.size);
     return resp_is (head, "post ") || resp_is (head, "host:") ||
            (blank && blank[1] == '/' && memmem (line.data, line.size, " HTTP/1.", 8));
@@ -124,7 +124,7 @@ static const char *s_take_line (resp_parser_t *self, bytes_t line)
     if (self->missing == 0) {
         if (!valid || number > LIMIT_REDIS_WORDS_COUNT)
             return "invalid multibulk length; a request has at most 1048576 words";
-        self->missing = (size_t) MAX (number, 0);
+        self->missing = (size_t) MAX_OF (number, 0);
         self->bytes = line.size;
         return s_check_size (self);
     }
@@ -132,7 +132,7 @@ static const char *s_take_line (resp_parser_t *self, bytes_t line)
         return "expected '$'";
     if (!valid || number < 0)
         return "invalid bulk length";
-    self->left = (size_t) MIN (number, (int64_t) LIMIT_REDIS_REQUEST_BYTES) + 2;
+    self->left = (size_t) MIN_OF (number, (int64_t) LIMIT_REDIS_REQUEST_BYTES) + 2;
     self->bytes += line.size + self->left;
     self->missing--;
     s_begin_word (self, self->left - 2);
@@ -156,7 +156,7 @@ static size_t s_feed_line (resp_parser_t *self, bytes_t input)
 
 static size_t s_feed_word (resp_parser_t *self, bytes_t input)
 {
-    size_t size = self->left > 2 ? MIN (self->left - 2, input.size) : 1;
+    size_t size = self->left > 2 ? MIN_OF (self->left - 2, input.size) : 1;
     if (self->left > 2)
         buffer_append (&self->words, input.data, size);
     else if (input.data[0] != (self->left == 2 ? '\r' : '\n'))

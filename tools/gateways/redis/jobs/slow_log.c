@@ -3,10 +3,10 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <sys/param.h>
 #include <time.h>
 
 #include "client/clock.h"
+#include "messages/minmax.h"
 #include "job.h"
 #include "tools/gateways/shared/listener.h"
 
@@ -25,8 +25,8 @@ static const uint64_t s_bounds_us[SLOW_LOG_BUCKETS_COUNT] = {
 void slow_log_note_wait (job_t *job, wait_t wait, uint64_t from_us, uint64_t until_us)
 {
     waits_t *waits = &job->root->command.waits;
-    waits->us[wait] += until_us - MIN (MAX (from_us, waits->until_us), until_us);
-    waits->until_us = MAX (waits->until_us, until_us);
+    waits->us[wait] += until_us - MIN_OF (MAX_OF (from_us, waits->until_us), until_us);
+    waits->until_us = MAX_OF (waits->until_us, until_us);
 }
 
 void slow_log_note_request (job_t *job, bool defeated)
@@ -78,7 +78,7 @@ static void s_write_waits (resp_t *entry, const job_t *job, uint64_t took_us)
 {
     const waits_t *waits = &job->command.waits;
     const uint64_t *us = waits->us;
-    uint64_t queue_us = took_us - MIN (took_us, us[WAIT_READ] + us[WAIT_WRITE] + us[WAIT_RUN]);
+    uint64_t queue_us = took_us - MIN_OF (took_us, us[WAIT_READ] + us[WAIT_WRITE] + us[WAIT_RUN]);
     char text[LIMIT_SENTENCE_BYTES];
     snprintf (text, sizeof text,
               "(queue %.1f ms, read %.1f ms, run %.1f ms, write %.1f ms; requests %u, defeats %u, "

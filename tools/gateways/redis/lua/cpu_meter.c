@@ -1,8 +1,9 @@
 /*  cpu_meter.c - see cpu_meter.h. */
 #include "cpu_meter.h"
 
-#include <sys/param.h>
 #include <time.h>
+
+#include "messages/minmax.h"
 
 #define READINGS_COUNT 5u /* So many readings cannot exceed a limit. */
 
@@ -23,7 +24,8 @@ void cpu_meter_read (cpu_meter_t *self, uint32_t limit_ms)
 {
     uint64_t before_us = self->read_us;
     cpu_meter_start (self);
-    self->used_us += MIN (self->read_us - before_us, limit_ms * (uint64_t) 1000 / READINGS_COUNT);
+    self->used_us +=
+        MIN_OF (self->read_us - before_us, limit_ms * (uint64_t) 1000 / READINGS_COUNT);
 }
 
 void cpu_meter_poll (cpu_meter_t *self, uint32_t limit_ms)

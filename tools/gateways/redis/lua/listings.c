@@ -3,10 +3,10 @@
 
 #include <ctype.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "core/hash.h"
 #include "messages/memory.h"
+#include "messages/minmax.h"
 
 #define ROTATED_FIELDS_COUNT 8u /* A hash of up to so many fields is tried in all rotations. */
 #define INTEGERS_COUNT 512      /* Redis sorts a set of up to so many integers. */
@@ -139,7 +139,7 @@ static void s_arrange_hash (listings_t *self, lua_State *lua, const key_copy_t *
     if (count < 2)
         return;
     if (self->trial == 0)
-        self->max_fields = MAX (self->max_fields, (size_t) count);
+        self->max_fields = MAX_OF (self->max_fields, (size_t) count);
     if (self->trial > 1) {
         int shift = (int) (self->trial - 1) % count;
         s_reverse (lua, width, 0, shift);
@@ -252,7 +252,8 @@ static bool s_names_field (const listings_t *self, bytes_t text)
         s_quotes_field (self, text))
         return true;
     size_t separators = 0;
-    for (size_t i = 1; i < MIN (text.size, LIMIT_FIELD_BYTES) && separators < SEPARATORS_COUNT; i++)
+    for (size_t i = 1; i < MIN_OF (text.size, LIMIT_FIELD_BYTES) && separators < SEPARATORS_COUNT;
+         i++)
         if (!isalnum (text.data[i]) && (separators++, s_is_field (self, bytes_view (text.data, i))))
             return true;
     return s_is_field (self, text);

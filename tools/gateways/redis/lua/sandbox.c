@@ -4,7 +4,8 @@
 #include <assert.h>
 #include <inttypes.h>
 #include <stdlib.h>
-#include <sys/param.h>
+
+#include "messages/minmax.h"
 
 #define HOOK_COUNT 100 /* The hook runs after so many instructions. */
 /* One instruction may take long on a string or table of this size. */
@@ -202,7 +203,7 @@ static const char *s_read_piece (lua_State *lua, void *argument, size_t *size)
 {
     bytes_t *rest = argument;
     const char *piece = (const char *) rest->data;
-    *size = s_admits (sandbox_of (lua), 0) ? MIN (rest->size, PIECE_BYTES) : 0;
+    *size = s_admits (sandbox_of (lua), 0) ? MIN_OF (rest->size, PIECE_BYTES) : 0;
     *rest = *size > 0 ? bytes_view (piece + *size, rest->size - *size) : (bytes_t){0};
     return piece;
 }

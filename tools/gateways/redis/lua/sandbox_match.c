@@ -2,7 +2,8 @@
 #include "sandbox_match.h"
 
 #include <ctype.h>
-#include <sys/param.h>
+
+#include "messages/minmax.h"
 
 #define STEPS_MAX 10000000u /* They take Lua about SANDBOX_CPU_MS. */
 #define CHECK_STEPS 4096u   /* between two checks of the time */
@@ -210,7 +211,7 @@ static size_t s_read_start (lua_State *lua, size_t size)
     lua_Integer start = luaL_optinteger (lua, 3, 1);
     if (start < 0)
         start += (lua_Integer) size + 1;
-    return start < 1 ? 0 : MIN ((size_t) start - 1, size);
+    return start < 1 ? 0 : MIN_OF ((size_t) start - 1, size);
 }
 
 /*  An escape in a replacement may add no byte, so the limit of memory does not bound its time. */

@@ -1,15 +1,15 @@
 /*  group_choice.c - see group_choice.h. */
 #include "group_choice.h"
 
-#include <sys/param.h>
+#include "messages/minmax.h"
 
 /*  The time orders gateways that begin together, or do not know each other yet. */
 static uint64_t s_new_rank (const group_view_t *view)
 {
     uint64_t rank = view->wall_ms;
     for (size_t i = 0; i < view->count; i++)
-        rank = MAX (rank, view->members[i]->claim.rank);
-    return MIN (rank + 1, INT64_MAX);
+        rank = MAX_OF (rank, view->members[i]->claim.rank);
+    return MIN_OF (rank + 1, INT64_MAX);
 }
 
 static bool s_must_give_way (const group_choice_t *self, const group_view_t *view)
