@@ -482,7 +482,7 @@ void disk_faults_end_clone (sim_t *sim, uint64_t which)
 
 void disk_faults_strike (sim_t *sim, node_t *node, fault_t fault)
 {
-    switch ((int) fault) {
+    switch (fault) {
     case FAULT_WIPE: s_strike_wipe (sim, node); break;
     case FAULT_RESTORE: s_strike_restore (sim, node); break;
     case FAULT_CLONE: s_strike_clone (sim, node); break;

@@ -183,7 +183,7 @@ void faults_strike (sim_t *sim, fault_t fault, uint64_t fault_epoch)
         fault < FAULT_WIPE && fault != FAULT_CUT_OFF && fault != FAULT_PARTITION &&
         fault != FAULT_SLOW_DISK)
         sim->score.faults[fault]++;
-    switch ((int) fault) {
+    switch (fault) {
     case FAULT_KILL:
     case FAULT_POWER: s_end (sim, node, fault); break;
     case FAULT_PAUSE:

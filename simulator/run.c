@@ -40,7 +40,7 @@ static void s_on_node (sim_t *self, action_t *action)
     /* Messages inside a process end with it. Frames between processes do not. */
     if (!node->up || (action->life != 0 && action->life != node->life))
         return;
-    switch ((int) action->kind) {
+    switch (action->kind) {
     case ACTION_ARRIVE: sim_node_arrive (self, node, &action->letter); break;
     case ACTION_WAKE: sim_node_wake (self, node, (role_id_t) action->what); break;
     case ACTION_TICK: sim_node_tick (self, node, (role_id_t) action->what); break;

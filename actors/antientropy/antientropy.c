@@ -420,7 +420,7 @@ static void s_message (antientropy_t *self, const event_t *event)
     if (self->ring != NULL && node == ring_self (self->ring))
         node = 0;
     /* clang-format off */
-    switch ((int) message->type) {
+    switch (message->type) {
     case MESSAGE_snapshot:  s_ring (self, event); break;
     case MESSAGE_peers:     s_peers (self, event); break;
     case MESSAGE_allowance: s_allowance (self, event); break;

@@ -33,7 +33,7 @@ static step_t s_begin_with_request (coordinator_t *self, operation_t *operation)
 
 static step_t s_begin_report (coordinator_t *self, operation_t *operation)
 {
-    switch ((int) operation->op) {
+    switch (operation->op) {
     case OP_STATUS: return report_begin (self, operation);
     case OP_RING: report_ring (self, operation); return STEP_DONE;
     default: return s_begin_with_request (self, operation);
@@ -118,7 +118,7 @@ static const handler_t *s_plain (const operation_t *operation)
 {
     if (operation_writes (operation))
         return &s_put;
-    switch ((int) operation->op) {
+    switch (operation->op) {
     case OP_GET: return &s_get;
     case OP_KEYS: return &s_keys;
     case OP_INSPECT: return &s_inspect;

@@ -93,7 +93,7 @@ static outlook_t s_outlook (const gossip_t *self)
 
 const hello_t *hello_of (const message_t *message)
 {
-    switch ((int) message->type) {
+    switch (message->type) {
     case MESSAGE_greet: return &message->greet.hello;
     case MESSAGE_greeting: return &message->greeting.hello;
     case MESSAGE_refusal: return &message->refusal.hello;

@@ -66,7 +66,7 @@ void commit_queue_note_flush (commit_queue_t *self, uint64_t sequence, uint64_t 
         uint64_t waited_us = now_us - held->committed_us;
         if (held->sequence > sequence || waited_us <= long_us)
             return;
-        switch ((int) held->message->type) {
+        switch (held->message->type) {
         case MESSAGE_read_reply: held->message->read_reply.flush_us = waited_us; break;
         case MESSAGE_mint_reply: held->message->mint_reply.flush_us = waited_us; break;
         case MESSAGE_replicate_reply: held->message->replicate_reply.flush_us = waited_us; break;

@@ -16,7 +16,7 @@ static void s_note_held (const message_t *ping, address_t client, const message_
     if (client.node != ping->from.node || client.role != ROLE_COORDINATOR)
         return;
     uint64_t request;
-    switch ((int) message->type) {
+    switch (message->type) {
     case MESSAGE_read: request = message->read.request; break;
     case MESSAGE_mint: request = message->mint.request; break;
     case MESSAGE_replicate: request = message->replicate.request; break;

@@ -62,7 +62,7 @@ void early_states_sent (sim_t *sim, const node_t *self, const message_t *message
     /* Other roles pass on only what some replica has sent them. */
     if (message->from.role != ROLE_REPLICA && s_key (message).size == 0)
         return;
-    switch ((int) message->type) {
+    switch (message->type) {
     case MESSAGE_read_reply: s_check (sim, self, message->read_reply.state); break;
     case MESSAGE_mint_reply: s_check (sim, self, message->mint_reply.state); break;
     case MESSAGE_replicate: s_check (sim, self, message->replicate.state); break;

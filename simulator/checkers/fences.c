@@ -18,7 +18,7 @@ static bool s_is_behind (const sim_t *sim, const node_t *self, const message_t *
     const settings_t *settings = &sim->plan.settings;
     const slot_version_list_t *versions;
     bytes_t key;
-    switch ((int) message->type) {
+    switch (message->type) {
     case MESSAGE_read: versions = &message->read.versions, key = message->read.key; break;
     case MESSAGE_mint: versions = &message->mint.versions, key = message->mint.key; break;
     case MESSAGE_replicate:
@@ -42,7 +42,7 @@ static bool s_is_anothers (const sim_t *sim, const node_t *self, const message_t
     slot_t row;
     bytes_t key;
     bool hint, stores = message->type == MESSAGE_replicate;
-    switch ((int) message->type) {
+    switch (message->type) {
     case MESSAGE_read:
         key = message->read.key, row.slot = message->read.slot, hint = message->read.hint;
         break;

@@ -10,7 +10,7 @@
 /*  Empty if the message is not about one key. */
 static bytes_t s_key (const message_t *message)
 {
-    switch ((int) message->type) {
+    switch (message->type) {
     case MESSAGE_read: return message->read.key;
     case MESSAGE_mint: return message->mint.key;
     case MESSAGE_dry_mint:

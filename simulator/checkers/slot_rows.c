@@ -380,7 +380,7 @@ void slot_rows_seen (sim_t *sim, const node_t *self, uint64_t cluster, const slo
 
 static const slot_list_t *s_rows (const message_t *message)
 {
-    switch ((int) message->type) {
+    switch (message->type) {
     case MESSAGE_rows: return &message->rows.slots;
     case MESSAGE_read_reply: return &message->read_reply.rows;
     case MESSAGE_mint_reply: return &message->mint_reply.rows;

@@ -19,7 +19,7 @@ static uint64_t s_expected (const coordinator_t *self, const operation_t *operat
 {
     uint64_t value = operation_writes (operation) ? operation->write.value.size : 0;
     /* clang-format off */
-    switch ((int) operation->op) {
+    switch (operation->op) {
     case OP_GET: return self->rule.r * self->usual_bytes;
     case OP_INSPECT: return self->rule.n * self->usual_bytes;
     case OP_PUT: case OP_DELETE: case OP_ADD:

@@ -38,7 +38,7 @@ void phases_enter (operation_t *operation, proposer_phase_t phase)
     assert ((paxos->sent.size > 0) == (votes && phase != PROPOSER_READ));
     assert (votes || phase == PROPOSER_QUEUED || phase == PROPOSER_COMMIT ||
             operation->quorum.count == 0);
-    switch ((int) phase) {
+    switch (phase) {
     case PROPOSER_DRY_MINT: assert (writes && !paxos->minted); break;
     case PROPOSER_ACCEPT:
         assert (paxos->value.size > 0 && ballot_compare (paxos->rival, paxos->ballot) == 0);
@@ -48,6 +48,10 @@ void phases_enter (operation_t *operation, proposer_phase_t phase)
     case PROPOSER_SHORT_DECIDE: assert (paxos->minted); break;
     case PROPOSER_WRITE_BACK: assert (!paxos->minted); break;
     case PROPOSER_COMMIT: assert (writes && paxos->next == NULL); break;
-    default: break;
+    case PROPOSER_NEW:
+    case PROPOSER_QUEUED:
+    case PROPOSER_BACKOFF:
+    case PROPOSER_READ:
+    case PROPOSER_PREPARE: break;
     }
 }

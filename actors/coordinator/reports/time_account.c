@@ -60,7 +60,7 @@ static void s_add (time_account_t *self, wait_kind_t kind, const wait_blame_t *b
 
 static uint64_t s_flush_us (const message_t *reply)
 {
-    switch ((int) reply->type) {
+    switch (reply->type) {
     case MESSAGE_read_reply: return reply->read_reply.flush_us;
     case MESSAGE_mint_reply: return reply->mint_reply.flush_us;
     case MESSAGE_replicate_reply: return reply->replicate_reply.flush_us;

@@ -73,7 +73,7 @@ static uint64_t s_values_bytes (const message_t *message)
     if (message->frame.size > 0 && message->type != MESSAGE_snapshot)
         return message->frame.size; /* it has views into that */
     /* clang-format off */
-    switch ((int) message->type) {
+    switch (message->type) {
     case MESSAGE_read_reply:      return message->read_reply.state.size;
     case MESSAGE_mint:            return message->mint.value.size + message->mint.found.size;
     case MESSAGE_mint_reply:      return message->mint_reply.state.size;

@@ -204,12 +204,13 @@ static inline message_t *rig_replicate (rig_t *rig, uint64_t node, const message
 
 static inline message_t *rig_answer (rig_t *rig, uint64_t node, const message_t *message)
 {
-    switch ((int) message->type) {
+    switch (message->type) {
     case MESSAGE_roots: return rig_roots (rig, node, &message->roots);
     case MESSAGE_branches: return rig_branches (rig, node, &message->branches);
     case MESSAGE_leaves: return rig_leaves (rig, node, &message->leaves);
     case MESSAGE_fetch: return rig_fetch (rig, node, &message->fetch);
     case MESSAGE_replicate: return rig_replicate (rig, node, message);
+    default: break;
     }
     cr_assert (rig->others, "no replica takes %s", message_schema (message->type)->name);
     return rig->others (rig, node, message);

@@ -19,7 +19,7 @@ static inline void fence_behind (rig_t *rig, uint64_t node, message_type_t type)
         message->record.status = STATUS_UNAVAILABLE; \
         message->record.rows = rows;                 \
         break;
-    switch ((int) type) {
+    switch (type) {
         REFUSE (read_reply)
         REFUSE (mint_reply)
         REFUSE (replicate_reply)

@@ -166,7 +166,7 @@ static bool s_run_on_key (execution_t *self, const redis_step_t *step)
 {
     redis_state_t *key = self->key;
     bool exists = key->type != 0, expires = key->expiry.max != 0;
-    switch ((int) step->verb) {
+    switch (step->verb) {
     case REDIS_SET:
     case REDIS_PSETEX:
         s_replace (self, step);
@@ -247,7 +247,7 @@ static void s_run_on_items (execution_t *self, const redis_step_t *step)
 {
     redis_state_t *key = self->key;
     redis_item_t *item = &key->items[step->item], before = *item;
-    switch ((int) step->verb) {
+    switch (step->verb) {
     case REDIS_ADD:
     case REDIS_INCR:
     case REDIS_HINCRBY:
