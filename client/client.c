@@ -26,7 +26,8 @@ STATUSES (STATUS)
 
 const char *cw_status_name (cw_status_t status)
 {
-    return status_name ((status_t) status);
+    /* A caller may pass any number, and a status_t has only 8 bits. */
+    return status_name ((unsigned) status < STATUS_COUNT ? (status_t) status : STATUS_COUNT);
 }
 
 /*  For so few bytes, getrandom does not fail once the machine has booted. */

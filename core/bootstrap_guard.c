@@ -16,7 +16,7 @@ outlook_t bootstrap_guard_outlook (const hello_t *hello)
     if (hello->cluster != 0)
         return OUTLOOK_MEMBER;
     bool known = hello->outlook >= OUTLOOK_NONE && hello->outlook < OUTLOOK_UNSURE;
-    return known ? (outlook_t) hello->outlook : OUTLOOK_UNSURE;
+    return known ? hello->outlook : OUTLOOK_UNSURE;
 }
 
 void bootstrap_guard_clear (bootstrap_guard_t *self)

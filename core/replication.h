@@ -18,7 +18,7 @@ typedef struct {
 } replication_t;
 
 /*  Why a cluster was founded with one copy of each key. The numbers are stored in the identity. */
-typedef enum {
+typedef enum one_copy : uint8_t {
     ONE_COPY_INHERITED, /* The cluster has run on several machines with a release before 0.15.0. */
     ONE_COPY_DEFAULT,   /* It began as a trial, and nobody has chosen n. */
     ONE_COPY_CHOSEN     /* An operator has chosen n, which may also be larger. */

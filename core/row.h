@@ -6,7 +6,7 @@
 
 #define ROW_VERSION_MAX ((uint64_t) 1 << 62) /* so that adding to one never wraps around */
 
-typedef enum {
+typedef enum member_state : uint8_t {
     MEMBER_JOINING,
     MEMBER_UP,
     MEMBER_LEAVING,
@@ -57,7 +57,7 @@ bool row_slot_valid (const identity_t *identity, const slot_t *row);
 /*  Whether a slot has its data. A slot that is not READY takes writes, but answers no read until it
  *  has merged from other owners. REBUILD needs the owners of all other filled slots. DOUBT needs
  *  only the reachable ones: it can lack only the last unsynced writes before a machine stopped. */
-typedef enum { SLOT_READY, SLOT_REBUILD, SLOT_DOUBT } slot_phase_t;
+typedef enum slot_phase : uint8_t { SLOT_READY, SLOT_REBUILD, SLOT_DOUBT } slot_phase_t;
 
 /*  Returns true if the slot is READY and not `copied`. A copied slot came from a backup, and may
  *  have forgotten promises. It serves plain requests, but does not vote or move until it has merged

@@ -13,7 +13,7 @@
 
 #define JOIN_HOSTS_COUNT 16u
 
-typedef enum { POLICY_SIBLINGS, POLICY_LAST_WRITE_WINS } policy_t;
+typedef enum policy : uint8_t { POLICY_SIBLINGS, POLICY_LAST_WRITE_WINS } policy_t;
 
 /*  A policy as conflict/policy names it. */
 static inline const char *policy_name (unsigned policy)

@@ -17,15 +17,21 @@
 #include "messages/codec.h"
 
 /*  The numbers of these three enums are stored. */
-typedef enum {
+typedef enum user_kind : uint8_t {
     USER_TOKEN,
     USER_REMOVAL, /* of the token `key`; if that is empty, of all tokens of `user` */
     USER_STAGE,   /* this node's key_stage_t (secret_change_row); on its disk, and in no table */
     USER_USE      /* the last use of the token `key`, in `serial`; only on disk, and not signed */
 } user_kind_t;
-typedef enum { USER_READ, USER_WRITE, USER_MONITOR, USER_OPERATOR, USER_ROLES } user_role_t;
+typedef enum user_role : uint8_t {
+    USER_READ,
+    USER_WRITE,
+    USER_MONITOR,
+    USER_OPERATOR,
+    USER_ROLES
+} user_role_t;
 /*  How far a node has come with a secret. */
-typedef enum {
+typedef enum key_stage : uint8_t {
     KEYS_NONE,     /* it has none */
     KEYS_OFFERED,  /* only the spare port has the new key */
     KEYS_SWITCHED, /* all ports have it; the node still connects to others with both keys */

@@ -41,7 +41,7 @@
     F (TEXT, gossip, 0, LIMIT_ENDPOINT_BYTES)                                                  \
     F (TEXT, zone, 0, LIMIT_NAME_BYTES)                                                        \
     F (F64, weight, 0, 0)                                                                      \
-    F (U8, state, 0, UINT8_MAX)     /* member_state_t */                                       \
+    F (ENUM (member_state), state, 0, UINT8_MAX)                                               \
     F (U64, version, 0, UINT64_MAX) /* rises with each change of this row */                   \
     F (U64, joined, 0, UINT64_MAX)  /* Lamport time of its joining: orders the claim's fold */ \
     F (U64, left, 0, UINT64_MAX)    /* of its leaving; 0: it has not */                        \
@@ -72,7 +72,7 @@
     F (U32, force, 0, UINT32_MAX)   /* how often it was assigned without its owner */ \
     F (U64, owner, 0, UINT64_MAX)   /* node; 0: vacant */                             \
     F (U64, pending, 0, UINT64_MAX) /* node that it moves to; 0: none */              \
-    F (U8, phase, 0, UINT8_MAX)     /* slot_phase_t */ \
+    F (ENUM (slot_phase), phase, 0, UINT8_MAX)         \
     TAIL_slot (F, L, R)
 
 #define TAIL_identity(F, L, R) \
@@ -83,7 +83,7 @@
     F (U64, unconfirmed, 0, UINT64_MAX) /* the first of the `boots` that no member knows of */ \
     F (U64, unconfirmed_ms, 0, UINT64_MAX) /* when that process started; 0: not said */ \
     F (U32, brand, 0, UINT32_MAX) /* of the actors since then (replica/write/minter.h); 0: none */ \
-    F (U8, one_copy, 0, UINT8_MAX) /* one_copy_t (core/replication.h) */
+    F (ENUM (one_copy), one_copy, 0, UINT8_MAX)
 #define FIELDS_identity(F, L, R) /* a cluster's constants, and this node's identity */ \
     F (U64, cluster, 0, UINT64_MAX) /* random, drawn by the founder; 0: none yet */    \
     F (TEXT, cluster_name, 0, LIMIT_NAME_BYTES)                                        \
@@ -91,7 +91,7 @@
     F (TEXT, node_name, 0, LIMIT_NAME_BYTES)                                           \
     F (U32, partitions, 0, LIMIT_PARTITIONS_COUNT)                                     \
     F (U8, n, 0, LIMIT_N) /* slots of a partition, with the closed ones; only rises */ \
-    F (U8, policy, 0, UINT8_MAX)                                                       \
+    F (ENUM (policy), policy, 0, UINT8_MAX)                                            \
     F (U64, boots, 0, UINT64_MAX) /* how often this folder was opened */               \
     F (BOOL, adopted, 0, 1) /* the empty folder took the id of a wiped member */       \
     TAIL_identity (F, L, R)
@@ -126,13 +126,13 @@
     F (U64, boots, 0, UINT64_MAX)                                                                 \
     F (U32, partitions, 0, LIMIT_PARTITIONS_COUNT)                                                \
     F (U8, n, 0, LIMIT_N)                                                                         \
-    F (U8, policy, 0, UINT8_MAX)                                                                  \
+    F (ENUM (policy), policy, 0, UINT8_MAX)                                                       \
     F (BIN, public_key, 0, LIMIT_PUBLIC_KEY_BYTES)                                                \
     F (BOOL, founding, 0, 1)                 /* about to found a cluster */                       \
     F (BOOL, data, 0, 1)                     /* as far as it knows, its cluster holds a record */ \
     F (U64, uptime_ms, 0, UINT64_MAX)        /* of its process */                                 \
-    /* outlook_t (core/bootstrap_guard.h); 0: unknown. */                                         \
-    F (U8, outlook, 0, UINT8_MAX)                                                                 \
+    /* The outlook is 0 if it is unknown. */                                                      \
+    F (ENUM (outlook), outlook, 0, UINT8_MAX)                                                     \
     TAIL_hello (F, L, R)
 
 #define TAIL_greet(F, L, R) F (BOOL, polls, 0, 1) /* the answer must repeat `seed` */
@@ -223,7 +223,7 @@
 
 #define FIELDS_admin(F, L, R) /* coordinator -> gossip here: an operator's request */ \
     F (U64, request, 0, UINT64_MAX)                                                   \
-    F (U8, op, 0, UINT8_MAX) /* op_t: join, leave, remove, replicas, spread */        \
+    F (ENUM (op), op, 0, UINT8_MAX) /* join, leave, remove, replicas, spread */       \
     F (TEXT, seed, 0, LIMIT_ENDPOINT_BYTES)                                           \
     F (TEXT, node, 0, LIMIT_NAME_BYTES)                                               \
     F (U32, patience_ms, 0, UINT32_MAX) /* how long the operator waits; 0: unknown */ \
@@ -237,9 +237,9 @@
 
 #define FIELDS_admin_reply(F, L, R)     \
     F (U64, request, 0, UINT64_MAX)     \
-    F (U8, status, 0, STATUS_COUNT - 1) \
+    F (ENUM (status), status, 0, STATUS_COUNT - 1) \
     F (TEXT, message, 0, LIMIT_SENTENCE_BYTES) \
     F (BIN, users, 0, SIZE_MAX) /* an encoded user_reply, or empty */ \
-    F (U8, reason, 0, REASON_COUNT - 1)
+    F (ENUM (reason), reason, 0, REASON_COUNT - 1)
 
 #endif

@@ -7,7 +7,7 @@
 
 #define FIELDS_delegated(F, L, R) /* coordinator -> a helper here: a delegated op */         \
     F (U64, request, 0, UINT64_MAX)                                                          \
-    F (U8, op, 0, UINT8_MAX)    /* op_t: events (monitor), backup (checkpointer) */          \
+    F (ENUM (op), op, 0, UINT8_MAX) /* events (monitor), backup (checkpointer) */            \
     F (U64, since, 0, UINT64_MAX) /* events: ms since 1970 */                                \
     F (U32, limit, 0, LIMIT_KEYS_COUNT)                                                      \
     F (TEXT, folder, 0, LIMIT_PATH_BYTES) /* backup */                                       \
@@ -25,7 +25,7 @@
 
 #define FIELDS_delegated_reply(F, L, R)                                                     \
     F (U64, request, 0, UINT64_MAX)                                                         \
-    F (U8, status, 0, STATUS_COUNT - 1)                                                     \
+    F (ENUM (status), status, 0, STATUS_COUNT - 1)                                          \
     F (TEXT, message, 0, LIMIT_SENTENCE_BYTES)                                              \
     F (BIN, events, 0, LIMIT_TIMELINE_BYTES) /* an encoded array */                         \
     FIELDS_CHANGED (F, L)                                                                   \
@@ -49,7 +49,7 @@
 #define FIELDS_shard_report(F, L, R) /* gossip -> monitor: for the supervisor of shards */ \
     /* It is in a cluster; only then do `state`, `shards` and `layout` hold. */           \
     F (BOOL, member, 0, 1)                                                                \
-    F (U8, state, 0, UINT8_MAX)    /* member_state_t */                                   \
+    F (ENUM (member_state), state, 0, UINT8_MAX)                                          \
     F (U64, shards, 0, UINT64_MAX) /* a bit for each further shard that is a member */    \
     F (U64, layout, 0, UINT64_MAX) /* a hash of the slots that the node's shards own */   \
     F (BOOL, data, 0, 1)           /* it may hold a record */

@@ -100,7 +100,7 @@
     F (BOOL, disk_low, 0, 1)     /* The disk has no room for such copies. */                    \
     /* s (replica/purge/overdue.h); if 0, so are cause and member */                            \
     F (U64, purge_overdue, 0, UINT64_MAX)                                                       \
-    F (U8, purge_cause, 0, UINT8_MAX)     /* purge_cause_t */                                   \
+    F (ENUM (purge_cause), purge_cause, 0, UINT8_MAX)                                           \
     F (U64, purge_member, 0, UINT64_MAX)  /* that the cause names; 0: none */                   \
     F (U64, disk_lasts, 0, UINT64_MAX)    /* s until the disk is full; 0: unknown, or far away */ \
     F (U64, writes, 0, UINT64_MAX)        /* those of `served` that store a state */ \

@@ -5,11 +5,13 @@
 #ifndef CARTWHEEL_CATALOGUE_SCRIPTS_H
 #define CARTWHEEL_CATALOGUE_SCRIPTS_H
 
-typedef enum { SCRIPT_LOAD, SCRIPT_GET, SCRIPT_FLUSH, SCRIPT_ACTION_COUNT } script_action_t;
+#include <stdint.h>
+
+typedef enum script_action : uint8_t { SCRIPT_LOAD, SCRIPT_GET, SCRIPT_FLUSH, SCRIPT_ACTION_COUNT } script_action_t;
 
 #define FIELDS_shelve(F, L, R) /* coordinator -> any replica */                   \
     F (U64, request, 0, UINT64_MAX)                                               \
-    F (U8, action, 0, SCRIPT_ACTION_COUNT - 1)                                    \
+    F (ENUM (script_action), action, 0, SCRIPT_ACTION_COUNT - 1)                  \
     F (U64, user, 0, UINT64_MAX)            /* the hash of its name; 0: no token */ \
     F (BIN, digest, 0, LIMIT_SCRIPT_DIGEST_BYTES)                                 \
     F (BIN, source, 0, LIMIT_SCRIPT_BYTES)

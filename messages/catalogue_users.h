@@ -9,18 +9,18 @@
 #define TAIL_user_row(F, L, R) F (TEXT, addresses, 0, LIMIT_TOKEN_ADDRESSES_BYTES)
 
 #define FIELDS_user_row(F, L, R) /* core/user_table.h */                         \
-    F (U8, kind, 0, UINT8_MAX) /* user_kind_t */                                 \
+    F (ENUM (user_kind), kind, 0, UINT8_MAX)                                     \
     F (TEXT, key, 0, 40) /* a token's public key, in Z85 */                      \
     F (U64, user, 0, UINT64_MAX) /* the hash of the user's first key */          \
     F (TEXT, name, 0, LIMIT_USER_NAME_BYTES)                                     \
-    F (U8, role, 0, UINT8_MAX) /* user_role_t */                                 \
+    F (ENUM (user_role), role, 0, UINT8_MAX)                                     \
     L (key_name, prefixes, LIMIT_PREFIXES_COUNT)                                 \
     F (U64, serial, 0, UINT64_MAX) /* orders a user's tokens; or a key_stage_t */ \
     F (BIN, tag, 0, 32) /* authenticates all fields above */                     \
     TAIL_user_row (F, L, R)
 
 #define FIELDS_user_rows(F, L, R) /* gossip -> gossip: actors/gossip/users/user_sync.h */ \
-    F (U8, step, 0, UINT8_MAX)                                                      \
+    F (ENUM (user_sync_step), step, 0, UINT8_MAX)                                   \
     F (U64, asker, 0, UINT64_MAX) /* the nonce of the asking process */             \
     F (U64, digest, 0, UINT64_MAX) /* of the sender's table */                      \
     F (BOOL, saved, 0, 1) /* the sender's whole table is on its disk */             \
@@ -28,7 +28,7 @@
     L (user_row, rows, LIMIT_USER_ROWS_COUNT)
 
 #define FIELDS_keyring(F, L, R) /* what the actors know of the secret */              \
-    F (U8, stage, 0, UINT8_MAX) /* key_stage_t */                                     \
+    F (ENUM (key_stage), stage, 0, UINT8_MAX)                                         \
     F (TEXT, node_key, 0, 40) /* public, in Z85 */                                    \
     F (TEXT, operator_key, 0, 40) /* public, in Z85 */                                \
     F (BIN, row_key, 0, 32)                                                           \

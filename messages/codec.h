@@ -16,6 +16,7 @@
 
 #define CODEC_TYPE_BOOL bool
 #define CODEC_TYPE_U8 uint8_t
+#define CODEC_TYPE_ENUM(name) enum name
 #define CODEC_TYPE_U16 uint16_t
 #define CODEC_TYPE_U32 uint32_t
 #define CODEC_TYPE_U64 uint64_t
@@ -87,6 +88,7 @@ typedef enum {
     KIND_LIST,
     KIND_RECORD
 } kind_t;
+#define KIND_ENUM(name) KIND_U8
 
 typedef struct schema schema_t;
 

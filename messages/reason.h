@@ -22,7 +22,7 @@
     REASON (KEY_FULL, key_full, TOO_MANY_SIBLINGS)
 
 #define REASON(upper, lower, status) REASON_##upper,
-typedef enum { REASON_NONE, REASONS (REASON) REASON_COUNT } reason_t;
+typedef enum reason : uint8_t { REASON_NONE, REASONS (REASON) REASON_COUNT } reason_t;
 #undef REASON
 
 /*  Returns the name for clients, which is empty for REASON_NONE. */

@@ -25,7 +25,7 @@
     STATUS (CHANGED, changed)
 
 #define STATUS(upper, lower) STATUS_##upper,
-typedef enum { STATUSES (STATUS) STATUS_COUNT } status_t;
+typedef enum status : uint8_t { STATUSES (STATUS) STATUS_COUNT } status_t;
 #undef STATUS
 
 /*  The outcome of an attempt: the `result` of `explain`, a number between nodes. */
@@ -39,11 +39,11 @@ typedef enum { STATUSES (STATUS) STATUS_COUNT } status_t;
     RESULT (DOWN, down)
 
 #define RESULT(upper, lower) RESULT_##upper,
-typedef enum { RESULTS (RESULT) RESULT_COUNT } result_t;
+typedef enum result : uint8_t { RESULTS (RESULT) RESULT_COUNT } result_t;
 #undef RESULT
 
 /*  The steps of a purge, in their order (actors/antientropy/purge.h). */
-typedef enum {
+typedef enum purge_step : uint8_t {
     PURGE_LOOK, PURGE_PREPARE, PURGE_CLEAR, PURGE_REMOVE, /* in steps */
     PURGE_CONFIRM, PURGE_DROP, PURGE_DEFER,               /* by age; they need CAPABILITY_BRIEF */
     PURGE_STEP_COUNT
@@ -53,7 +53,7 @@ typedef enum {
 typedef enum { PURGE_DIFFERS, PURGE_AGREED, PURGE_LATER, PURGE_NOT_DUE } purge_verdict_t;
 
 /*  The aim of a purge for one key. */
-typedef enum {
+typedef enum purge_aim : uint8_t {
     PURGE_FORGETS, /* a tombstone, or entries of a context */
     PURGE_ENDS,    /* the versions of an expired key are removed */
     PURGE_FOLDS,   /* shares of past processes become one */

@@ -38,9 +38,9 @@ enum { ROOM_TRIAL = 1, ROOM_SMALL = 2, ROOM_LARGE = 4 };
 typedef struct {
     uint32_t partition;
     uint8_t here;
-    uint8_t phase;   /* The phase of the slot. */
-    bool incoming;   /* The slot moves to this node, and another node still owns it. */
-    uint16_t merged; /* a bit for each slot whose content is in ours */
+    slot_phase_t phase; /* The phase of the slot. */
+    bool incoming;      /* The slot moves to this node, and another node still owns it. */
+    uint16_t merged;    /* a bit for each slot whose content is in ours */
     /* The slot is handed over, so `merged` has the slots that have its content. */
     bool closes;
     bool settles; /* The slot is READY, and makes the passes of a change of voters. */

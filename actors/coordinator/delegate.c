@@ -17,7 +17,7 @@ step_t delegate_change (coordinator_t *self, operation_t *operation, const reque
                             .deciding = request->admin.deciding};
     codec_copy (&admin_schema, &factor, admin);
     admin->request = operation->id;
-    admin->op = (uint8_t) operation->op;
+    admin->op = operation->op;
     if (operation->deadline_us > self->now_us)
         admin->patience_ms = (uint32_t) ((operation->deadline_us - self->now_us) / 1000);
     if (HAS_ADMIN (request, seed))
@@ -43,11 +43,11 @@ step_t delegate_change_reply (coordinator_t *self, operation_t *operation, messa
         REPLY (self, operation, user_reply, &done, STATUS_OK);
         codec_clear (&user_reply_schema, &done);
     } else if (reply->reason != REASON_NONE)
-        reply_send_failure_for (self, operation, (reason_t) reply->reason, "%.*s",
-                                (int) reply->message.size, (const char *) reply->message.data);
+        reply_send_failure_for (self, operation, reply->reason, "%.*s", (int) reply->message.size,
+                                (const char *) reply->message.data);
     else
-        reply_send_failure (self, operation, (status_t) reply->status, "%.*s",
-                            (int) reply->message.size, (const char *) reply->message.data);
+        reply_send_failure (self, operation, reply->status, "%.*s", (int) reply->message.size,
+                            (const char *) reply->message.data);
     return STEP_DONE;
 }
 
@@ -74,7 +74,7 @@ step_t delegate_send (coordinator_t *self, operation_t *operation, const request
     message_t *message = message_new (MESSAGE_delegated);
     delegated_t *delegated = &message->delegated;
     delegated->request = operation->id;
-    delegated->op = (uint8_t) operation->op;
+    delegated->op = operation->op;
     delegated->since = HAS_ADMIN (request, since) ? request->admin.since : 0;
     delegated->limit = HAS (request, request, limit) ? request->limit : EVENTS_COUNT;
     delegated->deadline_us = operation->deadline_us;
@@ -118,8 +118,8 @@ step_t delegate_take_reply (coordinator_t *self, operation_t *operation, message
 {
     delegated_reply_t *reply = &message->delegated_reply;
     if (reply->status != STATUS_OK)
-        return reply_failure (self, operation, (status_t) reply->status, "%.*s",
-                              (int) reply->message.size, (const char *) reply->message.data);
+        return reply_failure (self, operation, reply->status, "%.*s", (int) reply->message.size,
+                              (const char *) reply->message.data);
     if (operation->op == OP_BACKUP) {
         backup_reply_t backup_reply = {0};
         GIVE (backup_reply, &backup_reply, bytes, reply->bytes);

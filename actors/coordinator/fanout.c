@@ -230,7 +230,7 @@ bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *
         return false;
     if (!stored && fence_take_refusal (self, operation, attempt, reply->status, &reply->rows))
         return true;
-    attempts_on_status (attempt, (status_t) reply->status);
+    attempts_on_status (attempt, reply->status);
     if (stored) {
         attempts_on_stored (attempt);
         rpc_learn (self, attempt, PEER_HEALTH_FLUSH, message);

@@ -39,7 +39,7 @@ void fence_admit (const coordinator_t *self, const operation_t *operation,
  *  carried out, so the attempt is repeated: at once if the present ring has not been tried yet (the
  *  attempt is then reset), else after the next snapshot. */
 bool fence_take_refusal (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
-                         uint8_t status, const slot_list_t *rows);
+                         status_t status, const slot_list_t *rows);
 
 /*  Returns true if an owner has refused a read under an older `version` of its slot. That happens
  *  at the end of a move, if the new owner gets the slot's new row later than this node. The attempt
@@ -53,7 +53,7 @@ bool fence_counts (const operation_t *operation, const attempt_state_t *attempt,
 /*  Returns true if this refusal of a read says that a region's first slot is still opening. No
  *  write has its quorum in that region yet, so the refusal counts as an answer without data. */
 bool fence_still_opens (const operation_t *operation, const attempt_state_t *attempt,
-                        uint8_t status, const slot_list_t *rows);
+                        status_t status, const slot_list_t *rows);
 
 /*  Drops the attempt's answer: the slot's present owner must be asked. */
 void fence_expire (coordinator_t *self, operation_t *operation, attempt_state_t *attempt);

@@ -10,8 +10,8 @@ static void s_send (gossip_t *self, uint64_t request, status_t status, reason_t 
 {
     message_t *reply = message_new (MESSAGE_admin_reply);
     reply->admin_reply.request = request;
-    reply->admin_reply.status = (uint8_t) status;
-    reply->admin_reply.reason = (uint8_t) reason;
+    reply->admin_reply.status = status;
+    reply->admin_reply.reason = reason;
     reply->admin_reply.message = bytes_copy (sentence, strlen (sentence));
     effects_send_here (EFFECTS (self), ROLE_COORDINATOR, &reply);
 }

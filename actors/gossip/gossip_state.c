@@ -124,7 +124,7 @@ void gossip_set_state (gossip_t *self, member_state_t state)
     const entry_t *own = cluster_state_find (&self->table, self->node);
     member_t row;
     codec_copy (&member_schema, &own->newest, &row);
-    row.state = (uint8_t) state;
+    row.state = state;
     row.version++;
     if (state <= MEMBER_LEAVING)
         row.left = state == MEMBER_LEAVING ? cluster_state_time (&self->table) + 1 : 0;

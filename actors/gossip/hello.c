@@ -129,7 +129,7 @@ void hello_fill (const gossip_t *self, hello_t *hello)
         .boots = self->boots,
         .partitions = settings->partitions,
         .n = settings->n,
-        .policy = (uint8_t) settings->policy,
+        .policy = settings->policy,
         .public_key = bytes_lend (self->public_key),
         .founding = self->phase == GOSSIP_FOUNDING,
         .data = gossip_data (self),

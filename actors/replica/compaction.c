@@ -157,7 +157,7 @@ void compaction_delegated (replica_t *self, const message_t *message)
                   reply->compressed ? ", and " STILL_CLOSED : "");
     } else if (!s_is_running (compaction))
         outcome = s_outcome (self);
-    reply->status = (uint8_t) outcome.status;
+    reply->status = outcome.status;
     reply->message = bytes_copy (outcome.text, strlen (outcome.text));
     effects_send (EFFECTS (self), message->from, &answer);
 }

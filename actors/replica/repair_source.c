@@ -345,7 +345,7 @@ int repair_source_fetch (replica_t *self, task_t *task)
         codec_clear (&fetch_reply_schema, &reply->fetch_reply);
         reply->fetch_reply.request = fetch->request;
     }
-    reply->fetch_reply.status = (uint8_t) status;
+    reply->fetch_reply.status = status;
     reply->fetch_reply.result = status == STATUS_OK ? RESULT_FOUND : RESULT_REFUSED;
     effects_send (EFFECTS (self), message->from, &task->reply);
     return STORE_OK;

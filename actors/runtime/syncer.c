@@ -229,7 +229,7 @@ static void s_end_backup (checkpointer_t *self, const shard_note_t *result, effe
     self->awaited = false;
     codec_clear (&delegated_reply_schema, &self->reply);
     self->reply = (delegated_reply_t){
-        .status = (uint8_t) result->status,
+        .status = result->status,
         .message = bytes_copy (result->text, strnlen (result->text, LIMIT_SENTENCE_BYTES)),
         .bytes = result->bytes};
     s_deliver (self, effects);

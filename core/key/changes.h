@@ -10,7 +10,7 @@
 #include "lifetime.h"
 
 /*  edit_t.kind. A delete without a field is of the whole key. */
-typedef enum { EDIT_DELETE, EDIT_PUT, EDIT_ADD } edit_kind_t;
+typedef enum edit_kind : uint8_t { EDIT_DELETE, EDIT_PUT, EDIT_ADD } edit_kind_t;
 
 /*  An edit with the field and kind of another one, or NULL. Changes must have none. */
 const edit_t *changes_repeated (const changes_t *self);

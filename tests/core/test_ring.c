@@ -140,7 +140,7 @@ Test (ring, a_vacant_slot_is_for_who_stays_and_owns_none)
     slots[2].owner = 3;
     static const bool fillable[] = {true, true, false, false, false};
     for (member_state_t state = MEMBER_JOINING; state <= MEMBER_REMOVED; state++) {
-        members[0].state = (uint8_t) state;
+        members[0].state = state;
         ring = ring_new (&message->snapshot);
         cr_assert_eq (ring_fillable (ring, 0, 0), fillable[state], "%u", (unsigned) state);
         ring_destroy (&ring);

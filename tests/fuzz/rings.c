@@ -45,7 +45,7 @@ void rings_fill (feed_t *feed, const settings_t *settings, size_t members, bool 
                                       .node_name = bytes_copy ("node1", 5),
                                       .partitions = settings->partitions,
                                       .n = settings->n,
-                                      .policy = (uint8_t) settings->policy,
+                                      .policy = settings->policy,
                                       .boots = 1};
     snapshot->settled = snapshot->heard = !wild || feed_byte (feed) % 2;
     snapshot->members.items = memory_new (members, sizeof (member_t));

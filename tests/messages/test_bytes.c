@@ -192,7 +192,7 @@ Test (bytes, names_are_those_of_the_contract)
     cr_assert_str_eq (status_name (STATUS_OK), "ok");
     cr_assert_str_eq (status_name (STATUS_TOO_MANY_SIBLINGS), "too_many_siblings");
     cr_assert_str_eq (status_name (STATUS_COUNT), "internal");
-    cr_assert_str_eq (status_name ((status_t) 4000), "internal");
+    cr_assert_str_eq (status_name ((status_t) UINT8_MAX), "internal");
     cr_assert_str_eq (result_name (RESULT_STORED), "stored");
     cr_assert_str_eq (result_name (RESULT_COUNT), "refused");
     for (unsigned i = 0; i < STATUS_COUNT; i++)

@@ -92,6 +92,45 @@ Test (catalogue, rows_are_sound)
     cr_assert_null (codec_field (&dot_schema, "counters", 8, NULL));
 }
 
+/*  Decodes a record of small numbers that are all 0, except for one byte in the named field. */
+static int s_decode_byte (const schema_t *schema, const char *name, uint8_t value, void *item)
+{
+    size_t index;
+    cr_assert_not_null (codec_field (schema, name, strlen (name), &index));
+    uint8_t input[16] = {(uint8_t) (0x90 + index + 1)}; /* an array that ends with the field */
+    input[index + 1] = 0xcc;                            /* an integer of 8 bits */
+    input[index + 2] = value;
+    return codec_decode (schema, bytes_view (input, index + 3), item, NULL);
+}
+
+Test (catalogue, an_enum_is_refused_beyond_the_bounds_of_its_row)
+{
+    replicate_reply_t reply;
+    static_assert (_Generic (reply.status, status_t: sizeof reply.status == 1, default: false));
+    static_assert (_Generic (reply.result, result_t: sizeof reply.result == 1, default: false));
+    for (unsigned value = 0; value <= UINT8_MAX; value++) {
+        int rc = s_decode_byte (&replicate_reply_schema, "status", (uint8_t) value, &reply);
+        cr_assert_eq (rc, value < STATUS_COUNT ? 0 : -1, "status %u", value);
+        cr_assert_eq (reply.status, rc == 0 ? value : 0, "status %u", value);
+        rc = s_decode_byte (&replicate_reply_schema, "result", (uint8_t) value, &reply);
+        cr_assert_eq (rc, value < RESULT_COUNT ? 0 : -1, "result %u", value);
+        cr_assert_eq (reply.result, rc == 0 ? value : 0, "result %u", value);
+    }
+}
+
+Test (catalogue, an_enum_whose_row_allows_any_byte_keeps_the_value_of_a_newer_release)
+{
+    for (unsigned value = 0; value <= UINT8_MAX; value++) {
+        turn_t turn;
+        cr_assert_eq (s_decode_byte (&turn_schema, "step", (uint8_t) value, &turn), 0);
+        cr_assert_eq (turn.step, value);
+    }
+    turn_t turn;
+    const uint8_t too_wide[] = {0x95, 0, 0, 0, 0, 0xcd, 1, 0}; /* The step is 256. */
+    cr_assert_eq (codec_decode (&turn_schema, bytes_view (too_wide, sizeof too_wide), &turn, NULL),
+                  -1);
+}
+
 static void s_round_trip (const schema_t *schema, uint64_t *seed)
 {
     void *item = items_new (seed, schema);

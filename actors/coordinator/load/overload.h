@@ -25,7 +25,12 @@ constexpr uint64_t OVERLOAD_LARGE_BYTES = 65'536;
 typedef struct coordinator coordinator_t;
 
 /*  Probes carry these numbers. */
-typedef enum { SHORTAGE_NONE, SHORTAGE_CPU, SHORTAGE_DISK, SHORTAGE_LINK } shortage_t;
+typedef enum shortage : uint8_t {
+    SHORTAGE_NONE,
+    SHORTAGE_CPU,
+    SHORTAGE_DISK,
+    SHORTAGE_LINK
+} shortage_t;
 
 /*  It begins zeroed. */
 typedef struct {

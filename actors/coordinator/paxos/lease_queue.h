@@ -18,7 +18,14 @@ constexpr uint64_t LEASE_WAITER_US = 1'000'000;
 #define LEASE_PLACES_COUNT 2048u    /* for all keys */
 
 /*  The `step` of a MESSAGE_turn. The first three are those of a request, the others answers. */
-typedef enum { TURN_ASK, TURN_KEEP, TURN_END, TURN_FREE, TURN_AWAITED, TURN_FULL } turn_step_t;
+typedef enum turn_step : uint8_t {
+    TURN_ASK,
+    TURN_KEEP,
+    TURN_END,
+    TURN_FREE,
+    TURN_AWAITED,
+    TURN_FULL
+} turn_step_t;
 
 typedef struct {
     uint64_t hash, lease_id;

@@ -63,8 +63,7 @@ static void s_serve (coordinator_t *self, const turn_t *turn, uint64_t client)
                            .request = turn->request,
                            .client = client,
                            .distance_us = 2 * ring_distance_us (self->ring, turn->node)};
-    turn_step_t answer =
-        lease_queue_step (&self->lease_queue, (turn_step_t) turn->step, &place, self->now_us);
+    turn_step_t answer = lease_queue_step (&self->lease_queue, turn->step, &place, self->now_us);
     if (answer <= TURN_END)
         return;
     if (place.node == ring_self (self->ring))
@@ -78,7 +77,7 @@ void leases_take (coordinator_t *self, const turn_t *turn)
     if (self->ring == NULL || turn->node == 0 || turn->step > TURN_FULL)
         return;
     if (turn->step > TURN_END)
-        s_deliver (self, turn->node, turn->request, (turn_step_t) turn->step);
+        s_deliver (self, turn->node, turn->request, turn->step);
     else
         s_serve (self, turn, 0);
 }

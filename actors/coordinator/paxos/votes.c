@@ -330,7 +330,7 @@ void votes_take (coordinator_t *self, operation_t *operation, message_t *message
     /* A put that a full disk would refuse ends at its promise, so its outcome is certain. */
     bool full = reply->status == STATUS_READ_ONLY && operation->paxos->phase == PROPOSER_PREPARE &&
                 operation->op == OP_PUT && !operation->paxos->write.doubtful;
-    attempts_on_read_status (owner, (status_t) reply->status, false);
+    attempts_on_read_status (owner, reply->status, false);
     if (!stored || full || !memory_budget_request (self, operation, reply->state.size)) {
         attempts_on_result (owner, RESULT_REFUSED);
         return;

@@ -418,7 +418,7 @@ static void s_purges (const coordinator_t *self, status_reply_t *status)
         return;
     /* The replica does not know of a pause. */
     bool paused = self->allowance.anti_entropy_paused && stats->purge_cause < PURGE_CAUSE_PAUSED;
-    purge_cause_t cause = paused ? PURGE_CAUSE_PAUSED : (purge_cause_t) stats->purge_cause;
+    purge_cause_t cause = paused ? PURGE_CAUSE_PAUSED : stats->purge_cause;
     GIVE (status_reply, status, purge_cause, bytes_text (purge_cause_name (cause)));
     if (!paused && stats->purge_member != 0)
         GIVE (status_reply, status, purge_member, reply_node_name (self, stats->purge_member));

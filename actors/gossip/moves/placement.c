@@ -59,7 +59,7 @@ typedef struct {
     bool empty_moves;
     bool leaves;
     bool clears; /* a member clears out (machines_clears_out) */
-    uint8_t phase;
+    slot_phase_t phase;
 } wishes_t;
 
 static bool s_owns (const slot_t *rows, size_t count, uint64_t node)

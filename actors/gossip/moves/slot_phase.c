@@ -21,7 +21,7 @@ static uint64_t s_leap (const gossip_t *self)
 static void s_write (gossip_t *self, slot_t row, slot_phase_t phase, uint64_t later)
 {
     row.version += later;
-    row.phase = (uint8_t) phase;
+    row.phase = phase;
     if (!slot_is_whole (&row))
         row.pending = 0; /* it stays until it is whole */
     if (row_slot_valid (&self->table.identity, &row))

@@ -13,7 +13,7 @@ constexpr uint64_t ANSWERED_US = 2'000'000;
 /* The time between two urgent comparisons; the pause grows up to a second. */
 constexpr uint64_t PAUSE_MIN_US = 20'000;
 
-enum { STEP_ASK, STEP_ANSWER, STEP_PUSH };
+enum user_sync_step : uint8_t { STEP_ASK, STEP_ANSWER, STEP_PUSH };
 
 static void s_forget_agreed (user_sync_t *users)
 {

@@ -132,7 +132,7 @@ static bool s_has_nothing (const replica_t *self, uint32_t partition)
 static int s_answer (replica_t *self, task_t *task, result_t result)
 {
     const message_t *message = task->message;
-    task->reply->purge_reply.result = (uint8_t) result;
+    task->reply->purge_reply.result = result;
     if (message->purge.step != PURGE_CONFIRM)
         commit_queue_add (&self->commits, message->from, &task->reply, true);
     else if (replica_has_unflushed_rows (self))

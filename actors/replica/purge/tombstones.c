@@ -110,7 +110,7 @@ static int s_fold_step (replica_t *self, purge_task_t *task, int slot, bool *hel
 /*  A step for one key. Returns as s_compact_step. */
 static int s_take_step (replica_t *self, purge_task_t *task, int slot, bool *held)
 {
-    purge_step_t step = (purge_step_t) task->purge->step;
+    purge_step_t step = task->purge->step;
     if (purge_entry_goes_by_age (task->entry)) /* Those have other steps (aged_purge.h). */
         return STORE_OK;
     if (task->entry->aim == PURGE_FOLDS)
@@ -163,9 +163,7 @@ static bool s_needs_disk (replica_t *self, const purge_t *purge)
     bool cold = false;
     for (size_t i = 0; i < purge->entries.count; i++) {
         place_t place = place_of (self->settings.partitions, purge->entries.items[i].key);
-        cold = s_is_cold (self, (purge_step_t) purge->step, purge->entries.items[i].aim, place,
-                          slot) ||
-               cold;
+        cold = s_is_cold (self, purge->step, purge->entries.items[i].aim, place, slot) || cold;
     }
     return cold;
 }

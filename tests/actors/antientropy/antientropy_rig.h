@@ -412,7 +412,7 @@ static inline void rig_allow (rig_t *rig, uint32_t slices, bool exchanges_paused
 static inline void rig_phase (rig_t *rig, uint32_t partition, uint8_t slot, slot_phase_t phase)
 {
     slot_t *row = rig_slot (rig, partition, slot);
-    row->phase = (uint8_t) phase;
+    row->phase = phase;
     row->version++;
 }
 

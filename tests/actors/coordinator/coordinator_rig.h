@@ -58,7 +58,7 @@ static inline void rig_change (rig_t *rig, uint8_t slot, uint64_t owner, slot_ph
 {
     rig->slots[slot].version++;
     rig->slots[slot].owner = owner;
-    rig->slots[slot].phase = (uint8_t) phase;
+    rig->slots[slot].phase = phase;
 }
 
 /*  Delivers a ring of `members` reachable nodes with all changes made by rig_change. */
@@ -366,7 +366,7 @@ static inline void rig_refused (rig_t *rig, uint64_t node, status_t status)
     message->read_reply.slot = (uint8_t) (node - 1);
     message->read_reply.version = rig->slots[node - 1].version;
     message->read_reply.result = RESULT_REFUSED;
-    message->read_reply.status = (uint8_t) status;
+    message->read_reply.status = status;
     rig_from (rig, node, message);
 }
 
@@ -378,7 +378,7 @@ static inline void rig_stored_for (rig_t *rig, uint64_t node, uint8_t slot, stat
     message->replicate_reply.slot = slot;
     message->replicate_reply.version = rig_version (rig, node, slot);
     message->replicate_reply.result = status == STATUS_OK ? RESULT_STORED : RESULT_REFUSED;
-    message->replicate_reply.status = (uint8_t) status;
+    message->replicate_reply.status = status;
     message->replicate_reply.hash = rig->hash;
     rig_from (rig, node, message);
 }
@@ -393,7 +393,7 @@ static inline void rig_decided (rig_t *rig, status_t status, const char *sentenc
 {
     message_t *message = message_new (MESSAGE_admin_reply);
     message->admin_reply.request = rig->request;
-    message->admin_reply.status = (uint8_t) status;
+    message->admin_reply.status = status;
     message->admin_reply.message = bytes_copy (sentence, strlen (sentence));
     drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
 }

@@ -59,7 +59,7 @@ static inline void put_refuse (rig_t *rig, uint64_t node, status_t status)
     message->mint_reply.request = rig->request;
     message->mint_reply.slot = (uint8_t) (node - 1);
     message->mint_reply.version = rig->slots[node - 1].version;
-    message->mint_reply.status = (uint8_t) status;
+    message->mint_reply.status = status;
     rig_from (rig, node, message);
 }
 

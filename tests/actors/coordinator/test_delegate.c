@@ -17,7 +17,7 @@ static void s_answer (rig_t *rig, uint64_t request, status_t status)
 {
     message_t *message = message_new (MESSAGE_delegated_reply);
     message->delegated_reply.request = request;
-    message->delegated_reply.status = (uint8_t) status;
+    message->delegated_reply.status = status;
     message->delegated_reply.message = bytes_text ("the disk is full");
     message->delegated_reply.events = bytes_text ("\x91\x80"); /* one empty map */
     message->delegated_reply.bytes = 4711;

@@ -43,7 +43,7 @@ static bool s_vote (rig_t *rig, uint8_t slot, bytes_t state, status_t status)
     message->replicate_reply = (replicate_reply_t){.request = rig->request,
                                                    .slot = slot,
                                                    .version = rig->slots[slot].version,
-                                                   .status = (uint8_t) status,
+                                                   .status = status,
                                                    .state = bytes_copy (state.data, state.size)};
     rig_from (rig, slot + 1u, message);
     return drive_sent_count (&rig->drive, MESSAGE_dry_mint) == 1;

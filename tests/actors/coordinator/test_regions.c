@@ -259,7 +259,7 @@ static void s_scanned (rig_t *rig, uint64_t node, result_t result)
     message_t *message = message_new (MESSAGE_scan_reply);
     message->scan_reply = (scan_reply_t){.request = rig->request,
                                          .slot = (uint8_t) (node - 1),
-                                         .result = (uint8_t) result,
+                                         .result = result,
                                          .status = STATUS_UNAVAILABLE,
                                          .version = rig->slots[node - 1].version};
     rig_from (rig, node, message);

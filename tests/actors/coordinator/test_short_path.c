@@ -86,7 +86,7 @@ static void s_accept (rig_t *rig, status_t status)
     paxos_revise (&value, hash_bytes (dry->mint.key), 0, dry->ballot_us, dry->write_id);
     message_t *message = message_new (MESSAGE_mint_reply);
     message->mint_reply = (mint_reply_t){
-        .request = dry->mint.request, .status = (uint8_t) status, .state = object_encode (&value)};
+        .request = dry->mint.request, .status = status, .state = object_encode (&value)};
     object_clear (&value);
     rig_from (rig, 1, message);
 }

@@ -77,7 +77,7 @@ Test (unconfirmed, so_is_one_that_is_rebuilt_or_comes_from_a_backup)
         message_t *snapshot = drive_snapshot (&rig.settings, 5);
         snapshot->snapshot.members.items[1].reachable = false;
         snapshot->snapshot.members.items[2].reachable = false;
-        snapshot->snapshot.slots.items[0].phase = (uint8_t) phase;
+        snapshot->snapshot.slots.items[0].phase = phase;
         snapshot->snapshot.slots.items[0].copied = phase == SLOT_READY;
         drive_message (&rig.drive, 0, ROLE_GOSSIP, snapshot);
         cr_expect_eq (s_refusal (&rig, rig_about ("get")).level, ABSENCE_DOUBTFUL, "%d", phase);

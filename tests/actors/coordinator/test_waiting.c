@@ -228,7 +228,7 @@ static void s_open_shard (rig_t *rig, member_state_t state)
     s_open (rig);
     message_t *message = drive_snapshot (&rig->settings, 4);
     member_t *own = &message->snapshot.members.items[0];
-    own->state = (uint8_t) state;
+    own->state = state;
     own->shard = 1;
     own->shard_of = bytes_text ("node2");
     for (size_t i = 0; i < message->snapshot.slots.count; i++)

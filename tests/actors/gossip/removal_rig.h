@@ -29,13 +29,13 @@ static inline status_t removal_answer (mesh_t *mesh, size_t node, const char *na
     snprintf (text, sizeof text, "%.*s", (int) answer->admin_reply.message.size,
               (const char *) answer->admin_reply.message.data);
     cr_assert_not_null (strstr (text, what), "%s", text);
-    return (status_t) answer->admin_reply.status;
+    return answer->admin_reply.status;
 }
 
 static inline status_t removal_status (const mesh_t *mesh, size_t node)
 {
     cr_assert_not_null (mesh->nodes[node].answer);
-    return (status_t) mesh->nodes[node].answer->admin_reply.status;
+    return mesh->nodes[node].answer->admin_reply.status;
 }
 
 static inline const member_t *removal_row (const mesh_t *mesh, size_t viewer, uint64_t id)

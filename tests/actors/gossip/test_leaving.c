@@ -16,7 +16,7 @@ static bool s_left (const rig_t *rig)
 static status_t s_answer (const rig_t *rig, size_t node)
 {
     cr_assert_not_null (rig->mesh.nodes[node].answer, "no answer");
-    return (status_t) rig->mesh.nodes[node].answer->admin_reply.status;
+    return rig->mesh.nodes[node].answer->admin_reply.status;
 }
 
 Test (leaving, a_node_leaves)

@@ -328,7 +328,7 @@ static void s_member (cluster_state_t *table, uint64_t node, member_state_t stat
                           .gossip = bytes_text ("tcp://a:1"),
                           .weight = 1,
                           .version = 1,
-                          .state = (uint8_t) state};
+                          .state = state};
     cluster_state_load_member (table, &row);
 }
 

@@ -339,7 +339,7 @@ static const admin_reply_t *s_wish (drive_t *drive, op_t op, const char *node)
 {
     message_t *admin = message_new (MESSAGE_admin);
     admin->admin.request = 77;
-    admin->admin.op = (uint8_t) op;
+    admin->admin.op = op;
     admin->admin.node = bytes_copy (node, strlen (node));
     drive_message (drive, 0, ROLE_COORDINATOR, admin);
     effect_t *reply = drive_sent (drive, MESSAGE_admin_reply, 0);

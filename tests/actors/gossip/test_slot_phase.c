@@ -150,7 +150,7 @@ Test (slot_phase, nobody_else_makes_our_slots_ready)
     slot_t row = rig_slot (&mesh, 1, id);
     for (int phase = SLOT_READY; phase <= SLOT_DOUBT; phase++) {
         row.version += 3; /* only another process of this node can have written it */
-        row.phase = (uint8_t) phase;
+        row.phase = phase;
         s_throw (&mesh, 1, 0, row);
         slot_t now = rig_same_slot (&mesh, 1, row);
         cr_assert_eq (now.phase, SLOT_REBUILD);

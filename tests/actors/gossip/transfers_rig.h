@@ -79,7 +79,7 @@ static inline member_state_t rig_state (const rig_t *rig, size_t viewer, size_t 
 {
     const member_t *row = cluster_state_member (rig_table (rig, viewer), rig_id (rig, node));
     cr_assert_not_null (row);
-    return (member_state_t) row->state;
+    return row->state;
 }
 
 /* ---- the model of replicas ---- */

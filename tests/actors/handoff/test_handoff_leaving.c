@@ -13,7 +13,7 @@ static void s_six (rig_t *rig, member_state_t state, uint64_t *first, uint64_t *
 {
     message_t *snapshot = drive_snapshot (&rig->settings, 6);
     member_list_t *members = &snapshot->snapshot.members;
-    members->items[0].state = (uint8_t) state;
+    members->items[0].state = state;
     members->items[0].version += (uint64_t) state;
     for (size_t i = 1; i < members->count; i++)
         members->items[i].reachable = rig->reachable >> members->items[i].node & 1;
@@ -158,7 +158,7 @@ static void s_vacated (rig_t *rig, size_t count, member_state_t state, bool hear
     cr_assert_eq (slots.items[5].owner, 1);
     slots.items[5].owner = 0;
     slots.items[5].version++;
-    snapshot->snapshot.members.items[0].state = (uint8_t) state;
+    snapshot->snapshot.members.items[0].state = state;
     snapshot->snapshot.version = ring_sum (&snapshot->snapshot);
     snapshot->snapshot.heard = heard;
     drive_message (&rig->drive, 0, ROLE_GOSSIP, snapshot);

@@ -28,7 +28,7 @@ static inline message_t *rig_purge_message (rig_t *rig, purge_step_t step,
     message_t *message = message_new (MESSAGE_purge);
     purge_t *purge = &message->purge;
     purge->request = ++rig->request;
-    purge->step = (uint8_t) step;
+    purge->step = step;
     purge->members = ring_members_hash (ring);
     purge->entries.items = memory_new (1, sizeof *purge->entries.items);
     purge->entries.count = 1;

@@ -179,7 +179,7 @@ static inline result_t rig_state (rig_t *rig, object_t *object, bytes_t *frame)
     cr_assert_eq (reply->request, rig->request);
     *frame = bytes_copy (reply->state.data, reply->state.size);
     cr_assert_eq (object_decode (*frame, object), 0);
-    return (result_t) reply->result;
+    return reply->result;
 }
 
 static inline size_t rig_siblings (rig_t *rig)
@@ -211,7 +211,7 @@ static inline void rig_refused (rig_t *rig, message_t *mint, status_t status)
 {
     rig_ask (rig, mint);
     const mint_reply_t *reply = &rig_only (rig, MESSAGE_mint_reply)->mint_reply;
-    cr_assert_eq (reply->status, status, "%s", status_name ((status_t) reply->status));
+    cr_assert_eq (reply->status, status, "%s", status_name (reply->status));
     cr_assert_eq (reply->request, rig->request);
     cr_assert_not (reply->durable);
     cr_assert_eq (reply->state.size, 0);

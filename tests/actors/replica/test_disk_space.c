@@ -73,7 +73,7 @@ static status_t s_replicated (rig_t *rig, uint64_t actor, bool deleted)
     bytes_clear (&state);
     rig_ask (rig, replicate);
     const effect_t *refusal = drive_sent (&rig->drive, MESSAGE_replicate_reply, 0);
-    return refusal ? (status_t) refusal->message->replicate_reply.status : STATUS_OK;
+    return refusal ? refusal->message->replicate_reply.status : STATUS_OK;
 }
 
 Test (disk_space, a_full_disk_takes_deletes_of_clients_and_of_replicas)
@@ -145,7 +145,7 @@ Test (disk_space, a_copy_stops_before_clients_and_repairs_do)
         rig_t rig;
         rig_open (&rig, DURABILITY_BATCH);
         message_t *ring = drive_snapshot (&rig.settings, 3);
-        ring->snapshot.slots.items[0].phase = (uint8_t) phase;
+        ring->snapshot.slots.items[0].phase = phase;
         drive_message (&rig.drive, 0, ROLE_GOSSIP, ring);
         s_disk_free (&rig, 90);
         cr_assert_eq (s_refuses (&rig, ROLE_ANTIENTROPY), phase == SLOT_REBUILD);

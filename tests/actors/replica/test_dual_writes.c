@@ -96,7 +96,7 @@ static void s_answer_as (rig_t *rig, uint64_t node, uint64_t request, result_t r
 {
     message_t *reply = message_new (MESSAGE_replicate_reply);
     reply->replicate_reply.request = request;
-    reply->replicate_reply.result = (uint8_t) result;
+    reply->replicate_reply.result = result;
     drive_message (&rig->drive, node, ROLE_REPLICA, reply);
     cr_assert_eq (drive_sent_count (&rig->drive, MESSAGE_replicate_reply), 0);
     drive_kind (&rig->drive, EVENT_DRAINED);
@@ -434,14 +434,14 @@ static result_t s_stored (rig_t *rig)
         effect = drive_sent (&rig->drive, MESSAGE_replicate_reply, 0);
     }
     cr_assert_not_null (effect);
-    return (result_t) effect->message->replicate_reply.result;
+    return effect->message->replicate_reply.result;
 }
 
 static result_t s_found (rig_t *rig)
 {
     char text[32];
     rig_ask (rig, rig_read (rig, (const char *) s_key (THEIRS, text).data));
-    return (result_t) rig_only (rig, MESSAGE_read_reply)->read_reply.result;
+    return rig_only (rig, MESSAGE_read_reply)->read_reply.result;
 }
 
 static bool s_shows (rig_t *rig, uint64_t node)

@@ -360,7 +360,7 @@ Test (fence, a_slot_that_rebuilds_takes_writes_and_answers_no_read)
         rig_t rig;
         rig_open (&rig, DURABILITY_BATCH);
         cr_assert_eq (s_replicated (&rig, s_state (4, (slot_version_list_t){0}))->version, 1);
-        rig_persist (&rig, (slot_t){.version = 2, .owner = 1, .phase = (uint8_t) phase});
+        rig_persist (&rig, (slot_t){.version = 2, .owner = 1, .phase = phase});
         const replicate_reply_t *stored = s_replicated (&rig, s_state (5, rig_versions (2, 1, 1)));
         cr_assert_eq (stored->result, RESULT_STORED);
         cr_assert_eq (stored->version, 2);

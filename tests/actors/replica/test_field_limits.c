@@ -22,7 +22,7 @@ static void s_refused (rig_t *rig, const char *field, const char *value, status_
 {
     rig_ask (rig, s_mint (rig, field, value));
     const mint_reply_t *reply = &rig_only (rig, MESSAGE_mint_reply)->mint_reply;
-    cr_assert_eq (reply->status, status, "%s", status_name ((status_t) reply->status));
+    cr_assert_eq (reply->status, status, "%s", status_name (reply->status));
 }
 
 Test (field_limits, each_field_has_its_own_siblings)

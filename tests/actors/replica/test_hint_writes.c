@@ -39,7 +39,7 @@ static result_t s_read_hint (rig_t *rig, uint8_t slot, object_t *object, bytes_t
     cr_assert_eq (reply->slot, slot);
     *frame = bytes_copy (reply->state.data, reply->state.size);
     cr_assert_eq (object_decode (*frame, object), 0);
-    return (result_t) reply->result;
+    return reply->result;
 }
 
 static size_t s_hint_siblings (rig_t *rig, uint8_t slot)
@@ -462,7 +462,7 @@ Test (hint_writes, a_damaged_one_is_no_loss_while_the_owners_are_unknown)
 static void s_turn (rig_t *rig, member_state_t state)
 {
     message_t *snapshot = drive_snapshot (&rig->settings, 3);
-    snapshot->snapshot.members.items[0].state = (uint8_t) state;
+    snapshot->snapshot.members.items[0].state = state;
     drive_message (&rig->drive, 0, ROLE_GOSSIP, snapshot);
 }
 

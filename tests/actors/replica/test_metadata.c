@@ -4,7 +4,7 @@
 static result_t s_read_result (rig_t *rig)
 {
     rig_ask (rig, rig_read (rig, KEY));
-    return (result_t) rig_only (rig, MESSAGE_read_reply)->read_reply.result;
+    return rig_only (rig, MESSAGE_read_reply)->read_reply.result;
 }
 
 Test (metadata, rows_of_another_cluster_come_in_the_place_of_the_old_ones)

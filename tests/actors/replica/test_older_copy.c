@@ -116,8 +116,7 @@ Test (older_copy, the_brand_counts_only_beside_another_owner)
 {
     for (int state = MEMBER_LEAVING; state <= MEMBER_LEFT; state++) {
         store_t *store = memory_store_new (DURABILITY_BATCH);
-        member_t other = {
-            .node = 2, .state = (uint8_t) state, .name = bytes_text ("two"), .version = 1};
+        member_t other = {.node = 2, .state = state, .name = bytes_text ("two"), .version = 1};
         slot_t slots[] = {{.slot = 0, .version = 1, .owner = 1},
                           {.slot = 1, .version = 1, .owner = 2}};
         persist_rows_t rows = {

@@ -74,7 +74,7 @@ static status_t s_asked_branches (rig_t *rig, slot_id_t id, unsigned depth, cons
     cr_assert_eq (reply->request, rig->request);
     cr_assert_eq (reply->result, reply->status == STATUS_OK ? RESULT_FOUND : RESULT_REFUSED);
     cr_assert_eq (reply->hashes.count, reply->status == STATUS_OK ? count * LIMIT_TREE_WIDTH : 0);
-    return (status_t) reply->status;
+    return reply->status;
 }
 
 static const leaves_reply_t *s_asked_leaves (rig_t *rig, slot_id_t id, const uint32_t *leaves,

@@ -394,7 +394,7 @@ static uint64_t s_loaded_owner (rig_t *rig, uint32_t partition)
 static result_t s_read_result (rig_t *rig)
 {
     rig_ask (rig, rig_read (rig, KEY));
-    return (result_t) rig_only (rig, MESSAGE_read_reply)->read_reply.result;
+    return rig_only (rig, MESSAGE_read_reply)->read_reply.result;
 }
 
 Test (replica, an_empty_slot_that_was_given_away_is_refused_in_the_same_step)

@@ -48,7 +48,7 @@ static message_t *s_purge (rig_t *rig, purge_step_t step, uint64_t hash)
     message_t *message = message_new (MESSAGE_purge);
     purge_t *purge = &message->purge;
     purge->request = ++rig->request;
-    purge->step = (uint8_t) step;
+    purge->step = step;
     purge->members = ring_members_hash (ring);
     purge->entries.items = memory_new (1, sizeof *purge->entries.items);
     purge->entries.items[0] = (purge_entry_t){.key = bytes_copy (KEY, strlen (KEY)), .hash = hash};

@@ -13,7 +13,7 @@ static message_t *s_step (short_step_t step, bytes_t state)
     message->replicate = (replicate_t){.key = bytes_text (KEY),
                                        .state = state,
                                        .vote = step != SHORT_COMMIT,
-                                       .step = (uint8_t) step,
+                                       .step = step,
                                        .versions = rig_versions (1, 1, 1)};
     return message;
 }
