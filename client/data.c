@@ -240,13 +240,13 @@ static void s_add_counts (data_request_t *self)
         if (HAS (field_values, &got->fields.items[i], count))
             s_add_count (&got->fields.items[i].values, got->fields.items[i].count);
     buffer_t frame = {.maximum = SIZE_MAX / 2};
-    codec_encode (&get_reply_schema, got, &frame);
+    (void) codec_encode (&get_reply_schema, got, &frame); /* A failure shows below. */
     codec_clear (&get_reply_schema, got);
     if (codec_decode (&get_reply_schema, buffer_view (&frame), got, NULL) == 0) {
         bytes_clear (&self->call.frame);
         self->call.frame = buffer_take (&frame);
     } else /* A strange reply stays as it came. */
-        codec_decode (&get_reply_schema, self->call.frame, got, NULL);
+        codec_decode_or_empty (&get_reply_schema, self->call.frame, got);
     buffer_clear (&frame);
 }
 

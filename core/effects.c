@@ -102,12 +102,9 @@ void effects_reply (effects_t *self, bytes_t client, bytes_t *frame, bytes_t *su
 
 void effects_publish (effects_t *self, const char *topic, const schema_t *schema, const void *event)
 {
-    buffer_t buffer;
-    buffer_init (&buffer, LIMIT_EVENT_BYTES);
-    codec_encode (schema, event, &buffer);
     message_t *message = message_new (MESSAGE_publish);
     message->publish.topic = bytes_copy (topic, strlen (topic));
-    message->publish.event = buffer_take (&buffer);
+    message->publish.event = codec_encode_or_empty (schema, event, LIMIT_EVENT_BYTES);
     effects_send_here (self, ROLE_MONITOR, &message);
 }
 

@@ -201,8 +201,5 @@ bool user_table_decode (user_table_t *self, bytes_t rows)
 
 bytes_t user_rows_encode (user_row_list_t rows)
 {
-    buffer_t buffer;
-    buffer_init (&buffer, SIZE_MAX);
-    codec_encode (&user_rows_schema, &(user_rows_t){.rows = rows}, &buffer);
-    return buffer_take (&buffer);
+    return codec_encode_or_empty (&user_rows_schema, &(user_rows_t){.rows = rows}, SIZE_MAX);
 }

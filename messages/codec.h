@@ -146,14 +146,19 @@ RECORDS (CODEC_SCHEMA)
 /*  Appends the record's MessagePack to `buffer`. Numbers take their shortest form, so equal records
  *  give equal bytes. A MAP record writes the fields in `has`, in the order of the rows. 0, or -1
  *  with nothing appended if the buffer's maximum or a field's bounds are exceeded. */
-int codec_encode (const schema_t *schema, const void *item, buffer_t *buffer);
+[[nodiscard]] int codec_encode (const schema_t *schema, const void *item, buffer_t *buffer);
+/*  Returns that encoding, which the caller owns, or no bytes if codec_encode would fail with a
+ *  buffer of `max_bytes`. */
+[[nodiscard]] bytes_t codec_encode_or_empty (const schema_t *schema, const void *item, size_t max_bytes);
 
 /*  Decodes the one value that fills `input` into the struct `item`, whose old content is not freed.
  *  Runs of bytes are views into `input`; lists are on the heap until codec_clear. Input is refused
  *  if it is malformed, incomplete, deeper than LIMIT_NESTING_DEPTH, of another kind, or out of
  *  bounds. A MAP record ignores unknown fields, and refuses a repeated one. 0, or -1 with `item`
  *  zeroed; `why`, unless NULL, then points to a constant sentence. */
-int codec_decode (const schema_t *schema, bytes_t input, void *item, const char **why);
+[[nodiscard]] int codec_decode (const schema_t *schema, bytes_t input, void *item, const char **why);
+/*  Works as codec_decode, for a caller to whom malformed input means a zeroed record. */
+void codec_decode_or_empty (const schema_t *schema, bytes_t input, void *item);
 
 /*  The name of an unknown field of a MAP record, as a view into `input`; empty if there is none.
  *  `input` must have passed codec_decode. For records that must lose nothing when they are read. */

@@ -348,6 +348,11 @@ int codec_decode (const schema_t *schema, bytes_t input, void *item, const char 
     return wrong == NULL ? 0 : -1;
 }
 
+void codec_decode_or_empty (const schema_t *schema, bytes_t input, void *item)
+{
+    (void) codec_decode (schema, input, item, NULL); /* A failure zeroes the item. */
+}
+
 bytes_t codec_unknown_field (const schema_t *schema, bytes_t input)
 {
     tree_t tree;

@@ -174,3 +174,12 @@ int codec_encode (const schema_t *schema, const void *item, buffer_t *buffer)
     buffer->size = before;
     return -1;
 }
+
+bytes_t codec_encode_or_empty (const schema_t *schema, const void *item, size_t max_bytes)
+{
+    buffer_t buffer;
+    buffer_init (&buffer, max_bytes);
+    if (codec_encode (schema, item, &buffer) != 0)
+        buffer_clear (&buffer);
+    return buffer_take (&buffer);
+}

@@ -105,11 +105,11 @@ typedef struct {
 /*  Reads only the head of a frame. 0, or -1 with a constant sentence in `why`. MESSAGE_FOREIGN,
  *  also with a sentence: the frame has another version's format. */
 enum { MESSAGE_FOREIGN = -2 };
-int message_peek (bytes_t frame, head_t *head, const char **why);
+[[nodiscard]] int message_peek (bytes_t frame, head_t *head, const char **why);
 
 /*  Appends the message's frame, from `self->from` to role `to`. 0, or -1 if the buffer's maximum
  *  would be exceeded. */
-int message_encode (const message_t *self, role_id_t to, buffer_t *buffer);
+[[nodiscard]] int message_encode (const message_t *self, role_id_t to, buffer_t *buffer);
 
 /*  Decodes a frame, and gives the receiving role in `to`. Takes the frame in every case. NULL
  *  unless it is complete and well-formed; `why` then points to a constant sentence. */

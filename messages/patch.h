@@ -18,7 +18,7 @@ bytes_t patch_make (bytes_t base, bytes_t target, size_t max_bytes);
 
 /*  Appends the target to `result`. Returns 0, or -1 if the patch is malformed, reaches beyond
  *  `base`, or makes more than the buffer's maximum. `result` is then unchanged. */
-int patch_apply (bytes_t base, bytes_t patch, buffer_t *result);
+[[nodiscard]] int patch_apply (bytes_t base, bytes_t patch, buffer_t *result);
 
 /*  Returns the size of the longest prefix of both runs. */
 size_t patch_common (bytes_t a, bytes_t b);

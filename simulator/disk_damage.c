@@ -34,12 +34,13 @@ void disk_damage_strike (sim_t *sim, node_t *self)
         (!sim->plan.reckless && !lost_disks_whole (sim)))
         return;
     choice_t choice = {.rng = &sim->rng_faults, .store = self->store, .database = STORE_HINTS};
-    store_scan (self->store, STORE_HINTS, (bytes_t){0}, (bytes_t){0}, 0, s_choose, &choice);
+    (void) store_scan (self->store, STORE_HINTS, (bytes_t){0}, (bytes_t){0}, 0, s_choose, &choice);
     if (choice.seen == 0 || rng_below (&sim->rng_faults, 2)) {
         choice.database = STORE_DATA;
         choice.seen = 0;
         bytes_clear (&choice.key);
-        store_scan (self->store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_choose, &choice);
+        (void) store_scan (self->store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_choose,
+                           &choice);
     }
     const store_database_t database = choice.database;
     size_t prefix = database == STORE_DATA ? RECORD_KEY_PREFIX_BYTES : RECORD_HINT_PREFIX_BYTES;

@@ -143,7 +143,7 @@ static bool s_rewrite_one (void *argument, bytes_t key, bytes_t value)
     if (how->rule.cutoff_ms > 0)
         value = older_copy_prune (value, how->database == STORE_HINTS, how->rule, &buffer);
     if (how->lost_in == 0 || how->database >= STORE_SLOTS || rng_below (how->rng, how->lost_in) > 0)
-        store_put (how->to, how->database, key, value);
+        (void) store_put (how->to, how->database, key, value);
     buffer_clear (&buffer);
     return true;
 }
@@ -152,11 +152,11 @@ static bool s_rewrite_one (void *argument, bytes_t key, bytes_t value)
 static void s_rewrite (rewrite_t how, store_database_t end)
 {
     memory_store_clear_faults (how.to);
-    store_flush (how.to);
+    (void) store_flush (how.to);
     store_t *old = memory_store_backup (how.to);
     memory_store_wipe (how.to);
     for (how.database = 0; how.database < end; how.database++)
-        store_scan (old, how.database, (bytes_t){0}, (bytes_t){0}, 0, s_rewrite_one, &how);
+        (void) store_scan (old, how.database, (bytes_t){0}, (bytes_t){0}, 0, s_rewrite_one, &how);
     store_destroy (&old);
 }
 
@@ -179,8 +179,8 @@ static void s_empty (sim_t *sim, node_t *self, unsigned how, uint64_t cutoff_ms)
     if (cutoff_ms > 0) {
         older_copy_rule_t rule = {cutoff_ms, older_copy_brand (self->store)};
         s_rewrite ((rewrite_t){.to = self->store, .rule = rule}, STORE_SLOTS);
-        store_commit (self->store);
-        store_flush (self->store);
+        (void) store_commit (self->store);
+        (void) store_flush (self->store);
         s_check_kept (sim, self, before);
     } else
         memory_store_wipe (self->store);
@@ -283,7 +283,7 @@ static void s_salvage (sim_t *sim, node_t *self)
                rows ? "" : ", without its rows");
     inventory_t *before = inventory_new (sim, self);
     memory_store_clear_faults (self->store);
-    store_flush (self->store);
+    (void) store_flush (self->store);
     codec_clear (&load_rows_reply_schema, &self->former);
     metadata_store_load (self->store, &self->former);
     s_rewrite ((rewrite_t){.to = self->store, .lost_in = lost_in, .rng = &sim->rng_faults},
@@ -293,8 +293,8 @@ static void s_salvage (sim_t *sim, node_t *self)
         s_keep_rows (sim, self);
     else
         ownership_forget (sim, self);
-    store_commit (self->store);
-    store_flush (self->store);
+    (void) store_commit (self->store);
+    (void) store_flush (self->store);
     self->restored = self->unclean = self->has_copy_file = false;
 }
 

@@ -205,7 +205,7 @@ static bytes_t s_frame (sim_t *sim, const request_spec_t *spec, const node_t *no
     GIVE (request, &request, id, number % 2 ? bytes_view (id, 10) : bytes_view (id + 1, 9));
     buffer_t buffer;
     buffer_init (&buffer, LIMIT_PEER_FRAME_BYTES);
-    codec_encode (&request_schema, &request, &buffer);
+    (void) codec_encode (&request_schema, &request, &buffer);
     if (spec->mistake == MISTAKE_CUT_SHORT)
         buffer.size = rng_below (&sim->rng_clients, buffer.size);
     bytes_clear (&scratch);

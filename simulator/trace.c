@@ -36,7 +36,7 @@ static void s_mix_message (trace_t *self, const message_t *message, role_id_t to
 {
     self->buffer.size = 0;
     self->buffer.overflowed = false;
-    message_encode (message, to, &self->buffer);
+    (void) message_encode (message, to, &self->buffer);
     s_mix (self, hash_bytes (buffer_view (&self->buffer)));
 }
 

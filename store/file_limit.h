@@ -14,9 +14,9 @@
 bool file_limit_wait (int error, unsigned *tries);
 
 /*  open(2) with O_CLOEXEC, which waits so. */
-int file_limit_open (const char *path, int flags, mode_t mode);
+[[nodiscard]] int file_limit_open (const char *path, int flags, mode_t mode);
 
 /*  Opens a placeholder descriptor for the reserve, without a wait; -1 if none is left. */
-int file_limit_take (void);
+[[nodiscard]] int file_limit_take (void);
 
 #endif

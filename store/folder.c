@@ -81,7 +81,7 @@ void folder_remove_marker (const char *folder, const char *name)
 {
     char path[PATH_MAX];
     if (folder_path (folder, name, path) == 0 && unlink (path) == 0)
-        folder_sync (folder);
+        (void) folder_sync (folder);
 }
 
 bool folder_empty (const char *folder)

@@ -27,22 +27,24 @@
 constexpr uint64_t FOLDER_SECURED_BYTES = 1 << 20;
 
 /*  These four work on the file `name` in the folder, and return -1 with errno on failure. */
-int folder_path (const char *folder, const char *name, char path[PATH_MAX]);
-int folder_open (const char *folder, const char *name, int flags);
+[[nodiscard]] int folder_path (const char *folder, const char *name, char path[PATH_MAX]);
+[[nodiscard]] int folder_open (const char *folder, const char *name, int flags);
 /*  Reads up to `size` - 1 bytes, and returns their number. `text` always ends with a NUL. */
 ssize_t folder_load (const char *folder, const char *name, char *text, size_t size);
 /*  Replaces the file atomically and durably. */
-int folder_replace (const char *folder, const char *name, const void *data, size_t size);
+[[nodiscard]] int folder_replace (const char *folder, const char *name, const void *data,
+                                  size_t size);
 
 /*  Replaces a file of the node's data folder by the text. On failure, returns -1 with cause and
  *  remedy in `why` (LIMIT_SENTENCE_BYTES). */
-int folder_write_marker (const char *folder, const char *name, const char *text, char *why);
+[[nodiscard]] int folder_write_marker (const char *folder, const char *name, const char *text,
+                                       char *why);
 /*  Removes a file of folder_write_marker durably, if it can. */
 void folder_remove_marker (const char *folder, const char *name);
 
 /*  Locks the folder against other processes while the returned descriptor is open. On failure,
  *  returns -1 with cause and remedy in `why` (LIMIT_SENTENCE_BYTES). */
-int folder_lock (const char *folder, char *why);
+[[nodiscard]] int folder_lock (const char *folder, char *why);
 
 /*  Whether another process holds that lock. */
 bool folder_locked (const char *folder);
@@ -73,24 +75,24 @@ const char *folder_strerror (const char *path, int error);
 const char *folder_write_advice (int error);
 
 /*  Syncs the content of a file. Returns 0, or -1 with errno. */
-int folder_sync_file (const char *folder, const char *name);
+[[nodiscard]] int folder_sync_file (const char *folder, const char *name);
 /*  Syncs the names in a folder. Returns 0, or -1 with errno. */
-int folder_sync (const char *folder);
+[[nodiscard]] int folder_sync (const char *folder);
 /*  Works as folder_sync for the folder that contains `path`. */
-int folder_sync_of (const char *path);
+[[nodiscard]] int folder_sync_of (const char *path);
 /*  Works as folder_sync_of for a path that a user has chosen. It is no error if the file system
  *  cannot sync a folder, or if this user may not read that folder. */
-int folder_sync_name (const char *path);
+[[nodiscard]] int folder_sync_name (const char *path);
 
 /*  Moves all files but those three into a new subfolder, and syncs both folders. `name` (`size`
  *  bytes) gets the subfolder's name: FOLDER_ASIDE and the time. The control file moves last, so an
  *  open after an incomplete move reports missing databases. The store must be closed, and the lock
  *  held. Returns 0, or -1 with errno. */
-int folder_aside (const char *folder, char *name, size_t size);
+[[nodiscard]] int folder_aside (const char *folder, char *name, size_t size);
 
 /*  Moves all files of the subfolder `name` up into the folder, syncs that, and removes the
  *  subfolder. Returns 0, or -1 with errno. */
-int folder_move_up (const char *folder, const char *name);
+[[nodiscard]] int folder_move_up (const char *folder, const char *name);
 /*  Deletes a folder of files, if it exists. */
 void folder_delete (const char *folder);
 /*  Deletes the files of a folder, and keeps the folder. */

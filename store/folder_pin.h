@@ -25,7 +25,7 @@ typedef struct {
 /*  Opens a folder that exists. `folder` may be below the present `path`, whose descriptor then
  *  stays open. Returns 0, or -1 with errno and without a change. Without /proc that is ENOSYS,
  *  which folder_strerror explains. */
-int folder_pin_open (folder_pin_t *self, const char *folder);
+[[nodiscard]] int folder_pin_open (folder_pin_t *self, const char *folder);
 void folder_pin_close (folder_pin_t *self);
 bool folder_pin_lacks_proc (void);
 

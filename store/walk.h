@@ -7,8 +7,8 @@
 /*  Visits at most `max` headers after the key `cursor` (owned; empty: from the start). The cursor
  *  moves to each key before its visit. `ended`: no record is left. It does not wait for the disk,
  *  and returns STORE_OK, STORE_FAILED, or STORE_COLD if it has visited nothing. */
-int walk_slice (store_t *store, store_database_t database, bytes_t *cursor, uint32_t max,
-                store_visit_fn *visit, void *argument, bool *ended);
+[[nodiscard]] int walk_slice (store_t *store, store_database_t database, bytes_t *cursor,
+                              uint32_t max, store_visit_fn *visit, void *argument, bool *ended);
 
 /*  The first records of a range. */
 typedef struct {
@@ -18,7 +18,7 @@ typedef struct {
 } walk_extent_t;
 
 /*  As store_probe, for all those records, so that their reads overlap. */
-int walk_probe (store_t *store, store_database_t database, bytes_t first, bytes_t end,
-                const walk_extent_t *extent);
+[[nodiscard]] int walk_probe (store_t *store, store_database_t database, bytes_t first, bytes_t end,
+                              const walk_extent_t *extent);
 
 #endif

@@ -39,7 +39,7 @@ step_t delegate_change_reply (coordinator_t *self, operation_t *operation, messa
     if (reply->status == STATUS_OK) {
         user_reply_t done = {0}; /* Other ops fill only the head, which all replies share. */
         if (reply->users.size > 0)
-            codec_decode (&user_reply_schema, reply->users, &done, NULL);
+            codec_decode_or_empty (&user_reply_schema, reply->users, &done);
         REPLY (self, operation, user_reply, &done, STATUS_OK);
         codec_clear (&user_reply_schema, &done);
     } else if (reply->reason != REASON_NONE)

@@ -135,7 +135,7 @@ static ptrdiff_t s_unanimous (const operation_t *operation)
 static void s_index (kept_states_t *self, kept_state_t *kept)
 {
     s_charge (self, kept, kept->index_bytes);
-    object_decode (kept->state, &kept->object); /* A get has decoded the same bytes. */
+    object_decode_valid (kept->state, &kept->object); /* A get has decoded the same bytes. */
     field_map_init (&kept->map, &kept->object);
     kept->indexed = true;
 }

@@ -21,10 +21,7 @@ static bytes_t s_instead (bytes_t id)
         GIVE (error_reply, &failure, id, bytes_lend (id));
     GIVE (error_reply, &failure, message,
           bytes_text ("this connection has too many unread replies: read them, and try again"));
-    buffer_t buffer;
-    buffer_init (&buffer, LIMIT_SMALL_REPLY_BYTES);
-    codec_encode (&error_reply_schema, &failure, &buffer);
-    return buffer_take (&buffer);
+    return codec_encode_or_empty (&error_reply_schema, &failure, LIMIT_SMALL_REPLY_BYTES);
 }
 
 /*  `read_id`: the id of a read, which the client may repeat if its reply has no space; else
@@ -42,7 +39,7 @@ static void s_send (coordinator_t *self, bytes_t client, const bytes_t *read_id,
         GIVE (error_reply, &failure, status, bytes_text (status_name (status)));
         GIVE (error_reply, &failure, message,
               bytes_text ("the reply is too large for this node to send"));
-        codec_encode (&error_reply_schema, &failure, &buffer);
+        (void) codec_encode (&error_reply_schema, &failure, &buffer);
     }
     bytes_t frame = buffer_take (&buffer);
     self->statistics.bytes_out += frame.size;

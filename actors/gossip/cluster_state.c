@@ -97,10 +97,7 @@ uint64_t cluster_state_revision (const member_t *row)
     schema_t revised = member_schema;
     revised.count = REVISED_FIELDS;
     revised.tail = 0;
-    buffer_t buffer;
-    buffer_init (&buffer, SIZE_MAX);
-    codec_encode (&revised, &view, &buffer);
-    bytes_t packed = buffer_take (&buffer);
+    bytes_t packed = codec_encode_or_empty (&revised, &view, SIZE_MAX);
     uint64_t revision =
         ((uint64_t) (row->state - MEMBER_LEFT + 1) << END_SHIFT) | hash_bytes (packed) >> 2;
     bytes_clear (&packed);

@@ -392,7 +392,8 @@ int hints_discard (hints_t *self, bytes_t key)
     if (rc != STORE_OK)
         return rc == STORE_ABSENT ? STORE_OK : rc;
     stored_t record;
-    record_decode_header (value, &record, NULL);
+    /* A hint with a damaged header is deleted too. */
+    (void) record_decode_header (value, &record, NULL);
     self->sole++;
     return s_delete (self, key, &record);
 }

@@ -584,7 +584,8 @@ static int s_discard_one (records_t *self, const batch_t *batch, size_t index)
     if (!census_place (key, &place) || !batch->whole[index])
         return census_place (key, &place) ? records_drop (self, place)
                                           : store_delete (self->store, STORE_DATA, key);
-    store_afford (self->store, batch->headers[index].bytes); /* paces it, and refuses nothing */
+    (void) store_afford (self->store,
+                         batch->headers[index].bytes); /* paces it, and refuses nothing */
     int rc = store_delete (self->store, STORE_DATA, key);
     if (rc == STORE_OK)
         census_change (self, key, place, &batch->headers[index], NULL);

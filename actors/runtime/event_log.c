@@ -68,7 +68,8 @@ static int s_open (event_log_t *self)
     struct stat status;
     if (mkdir (self->folder, FOLDER_MODE) != 0 && errno != EEXIST)
         return -1;
-    folder_path (self->folder, "new", path);
+    if (folder_path (self->folder, "new", path) != 0)
+        return -1;
     self->file = open (path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, FILE_MODE);
     if (self->file < 0 || fstat (self->file, &status) != 0)
         return -1;
@@ -84,8 +85,9 @@ static int s_make_room (event_log_t *self, size_t size)
     if (self->size + size <= FILE_BYTES)
         return 0;
     char newer[PATH_MAX], older[PATH_MAX];
-    folder_path (self->folder, "new", newer);
-    folder_path (self->folder, "old", older);
+    if (folder_path (self->folder, "new", newer) != 0 ||
+        folder_path (self->folder, "old", older) != 0)
+        return -1;
     s_close (self);
     return rename (newer, older) == 0 ? s_open (self) : -1;
 }

@@ -49,13 +49,12 @@ bytes_t counter_mark_carry (const object_t *object, const bytes_t *field)
         if (bytes <= LIMIT_READ_SHARES_BYTES && items[i].read.dot.counter > 0)
             carried.list.items[carried.list.count++] = items[i].read;
     }
-    buffer_t buffer;
-    buffer_init (&buffer, SIZE_MAX);
+    bytes_t encoded = {0};
     if (carried.list.count > 0)
-        codec_encode (&read_shares_schema, &carried, &buffer);
+        encoded = codec_encode_or_empty (&read_shares_schema, &carried, SIZE_MAX);
     free (carried.list.items);
     free (items);
-    return buffer_take (&buffer);
+    return encoded;
 }
 
 /*  By field and actor, and then the latest first. Of equal marks the newest stays, and the
@@ -86,7 +85,7 @@ bytes_t counter_mark_carry_on (bytes_t carried, const object_t *result, const co
         return bytes_view (NULL, 0);
     read_shares_t all = {0};
     if (carried.size > 0)
-        codec_decode (&read_shares_schema, carried, &all, NULL);
+        codec_decode_or_empty (&read_shares_schema, carried, &all);
     item_t *items = memory_new (all.list.count + result->siblings.count, sizeof *items);
     size_t count = 0, collected = s_collect (result, NULL, items);
     for (const item_t *item = items; item < items + collected; item++)
@@ -218,7 +217,7 @@ bool counter_mark_leave (object_t *object, const marking_t *marking)
     sibling_list_t *siblings = &object->siblings;
     read_shares_t carried = {0};
     if (marking->carried.size > 0)
-        codec_decode (&read_shares_schema, marking->carried, &carried, NULL);
+        codec_decode_or_empty (&read_shares_schema, marking->carried, &carried);
     size_t before = siblings->count, kept = 0;
     item_t *items = memory_resize (NULL, before + carried.list.count, sizeof *items);
     size_t count = 0;

@@ -10,7 +10,8 @@ bytes_t counter_ticket_seal (const ticket_t *self)
     uint8_t checksum[CHECKSUM_BYTES];
     buffer_t buffer;
     buffer_init (&buffer, LIMIT_TICKET_BYTES);
-    codec_encode (&ticket_schema, self, &buffer);
+    /* A failure leaves only the checksum, which counter_ticket_open refuses. */
+    (void) codec_encode (&ticket_schema, self, &buffer);
     bytes_write_number (checksum, hash_bytes (buffer_view (&buffer)), sizeof checksum);
     buffer_append (&buffer, checksum, sizeof checksum);
     return buffer_take (&buffer);

@@ -17,6 +17,6 @@
 bytes_t counter_ticket_seal (const ticket_t *self);
 
 /*  Reads such bytes. Returns -1 if they are damaged, or belong to another key. */
-int counter_ticket_open (bytes_t bytes, uint64_t key_hash, ticket_t *self);
+[[nodiscard]] int counter_ticket_open (bytes_t bytes, uint64_t key_hash, ticket_t *self);
 
 #endif

@@ -19,6 +19,7 @@ void exported_state_split (const object_t *object, export_record_t *record);
 /*  Rebuilds the encoded state from a record, for the caller to clear. Returns -1 if its parts are
  *  inconsistent. Versions whose bytes belong in a missing `ends_and_marks` are left out, and
  *  `lacks_expiry` is then set. */
-int exported_state_join (const export_record_t *record, bytes_t *state, bool *lacks_expiry);
+[[nodiscard]] int exported_state_join (const export_record_t *record, bytes_t *state,
+                                       bool *lacks_expiry);
 
 #endif

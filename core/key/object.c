@@ -1,6 +1,7 @@
 /*  object.c - see object.h. */
 #include "object.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,6 +16,17 @@ int object_decode (bytes_t state, object_t *object)
 {
     bytes_t data;
     return object_data_decode (state, object, &data);
+}
+
+void object_decode_or_empty (bytes_t state, object_t *object)
+{
+    object_data_decode_or_empty (state, object, &(bytes_t){0});
+}
+
+void object_decode_valid (bytes_t state, object_t *object)
+{
+    int rc = object_decode (state, object);
+    assert (rc == 0);
 }
 
 bool object_fits (const object_t *object)

@@ -31,10 +31,16 @@
  *  behind.
  */
 
-/*  Decodes a state; no bytes give the empty object. Returns 0, or -1 if the state is incomplete or
- *  invalid. A valid state has sorted lists, a context that covers its siblings, and at most one
- *  sibling of last-write-wins. */
-int object_decode (bytes_t state, object_t *object);
+/*  Decodes a state; no bytes give the empty object. Returns 0, or -1 and the empty object if the
+ *  state is incomplete or invalid. A valid state has sorted lists, a context that covers its
+ *  siblings, and at most one sibling of last-write-wins. */
+[[nodiscard]] int object_decode (bytes_t state, object_t *object);
+/*  Decodes a state from a socket or a disk, or one that is made from those, for a caller to whom a
+ *  malformed state is an empty one. */
+void object_decode_or_empty (bytes_t state, object_t *object);
+/*  Decodes a state that this node has encoded from a valid object, or has decoded before. It
+ *  asserts that the state is valid. */
+void object_decode_valid (bytes_t state, object_t *object);
 
 /*  Whether the object is within the limits of a record (limits.h). Check the result of a merge
  *  before encoding it. */

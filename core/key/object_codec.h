@@ -12,10 +12,10 @@
 
 /*  0, or -1 and an empty object. `data` is as in object_data.h. Input in an unusual form is
  *  left to the generic codec, and `data` is then empty. */
-int object_codec_decode (bytes_t state, object_t *object, bytes_t *data);
+[[nodiscard]] int object_codec_decode (bytes_t state, object_t *object, bytes_t *data);
 /*  Appends the encoding, with a copy of `data` unless that is empty. 0, or -1 and nothing is
  *  appended. */
-int object_codec_encode (const object_t *object, bytes_t data, buffer_t *buffer);
+[[nodiscard]] int object_codec_encode (const object_t *object, bytes_t data, buffer_t *buffer);
 
 /*  Decodes a state that is not empty, but without its siblings. Returns its data. That and
  *  `outline` are empty if the state is in an unusual form. */

@@ -47,6 +47,11 @@ int object_data_decode (bytes_t state, object_t *object, bytes_t *data)
     return -1;
 }
 
+void object_data_decode_or_empty (bytes_t state, object_t *object, bytes_t *data)
+{
+    (void) object_data_decode (state, object, data); /* A failure leaves both empty. */
+}
+
 void object_data_release (object_t *object)
 {
     object->siblings.count = 0;

@@ -11,7 +11,9 @@
 
 /*  Works as object_decode. `data` gets a view into the state, or no bytes if the state is empty,
  *  very long or not in canonical form. */
-int object_data_decode (bytes_t state, object_t *object, bytes_t *data);
+[[nodiscard]] int object_data_decode (bytes_t state, object_t *object, bytes_t *data);
+/*  Works as object_decode_or_empty, and sets `data` in the same way. */
+void object_data_decode_or_empty (bytes_t state, object_t *object, bytes_t *data);
 
 /*  Works as object_fits. With `data`, it reads the siblings only of a state near the limit. */
 bool object_data_fits (const object_t *object, bytes_t data);

@@ -79,7 +79,7 @@ void deliveries_arrive (sim_t *sim, const message_t *message)
     if (message->type == MESSAGE_mint && !message->mint.hint)
         s_note_owned (sim, message->mint.value);
     if (message->type == MESSAGE_replicate && !message->replicate.hint)
-        object_decode (message->replicate.state, &object);
+        object_decode_or_empty (message->replicate.state, &object);
     for (size_t i = 0; i < object.siblings.count; i++)
         s_note_owned (sim, object.siblings.items[i].value);
     object_clear (&object);

@@ -48,5 +48,5 @@ void due_times_check (sim_t *sim, node_t *self)
         return;
     self->due_check_us = sim->now_us + EVERY_US;
     search_t search = {.sim = sim, .node = self, .due = &replica->records.due};
-    store_scan (self->store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_look, &search);
+    (void) store_scan (self->store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_look, &search);
 }

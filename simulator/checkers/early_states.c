@@ -43,7 +43,7 @@ void early_states_after (sim_t *sim, node_t *self, const message_t *message, uin
 static void s_check (sim_t *sim, const node_t *self, bytes_t state)
 {
     object_t object;
-    object_decode (state, &object);
+    object_decode_or_empty (state, &object);
     for (size_t i = 0; i < self->early.count; i++) {
         const early_state_t *early = &self->early.items[i];
         /* A peer may have got the home's flushed proposal by repair. */

@@ -59,9 +59,9 @@ static bool s_visit (void *argument, bytes_t key, bytes_t value)
 static size_t s_take (sim_t *sim, const node_t *node, inventory_t *inventory)
 {
     inventory_scan_t scan = {.sim = sim, .inventory = inventory, .prefix = RECORD_KEY_PREFIX_BYTES};
-    store_scan (node->store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_visit, &scan);
+    (void) store_scan (node->store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_visit, &scan);
     scan.prefix = RECORD_HINT_PREFIX_BYTES;
-    store_scan (node->store, STORE_HINTS, (bytes_t){0}, (bytes_t){0}, 0, s_visit, &scan);
+    (void) store_scan (node->store, STORE_HINTS, (bytes_t){0}, (bytes_t){0}, 0, s_visit, &scan);
     return scan.damaged;
 }
 
@@ -121,7 +121,7 @@ static bool s_count (void *argument, bytes_t key, bytes_t value)
 uint64_t inventory_count (const node_t *node, store_database_t database, bytes_t from, bytes_t to)
 {
     uint64_t count = 0;
-    store_scan (node->store, database, from, to, 0, s_count, &count);
+    (void) store_scan (node->store, database, from, to, 0, s_count, &count);
     return count;
 }
 

@@ -18,8 +18,8 @@ static bool s_is_pruned (const node_t *self, bytes_t merged, bytes_t stored)
 {
     const replica_t *replica = self->actors[ROLE_REPLICA].core;
     object_t full, trimmed;
-    object_decode (merged, &full);
-    object_decode (stored, &trimmed);
+    object_decode_or_empty (merged, &full);
+    object_decode_or_empty (stored, &trimmed);
     object_t alike = full;
     alike.context = trimmed.context;
     bool pruned = replica->pruning.dropped != NULL &&

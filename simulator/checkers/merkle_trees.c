@@ -70,7 +70,7 @@ void merkle_trees_judge (sim_t *sim, node_t *self, const roots_reply_t *reply)
     recount_t recount = {.sound = true};
     self->asked = false;
     merkle_init (&recount.merkle, sim->plan.settings.partitions);
-    store_scan (self->store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_count, &recount);
+    (void) store_scan (self->store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_count, &recount);
     if (reply->roots.count != count)
         sim_fail (sim, "tree", "node%zu was asked for %zu roots and gives %zu", self->index + 1,
                   count, reply->roots.count);

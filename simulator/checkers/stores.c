@@ -218,7 +218,7 @@ typedef struct {
 static bool s_has_ballot (bytes_t state, uint64_t time_us)
 {
     object_t object;
-    object_decode (state, &object);
+    object_decode_or_empty (state, &object);
     bool has = object.promise_us > time_us;
     object_clear (&object);
     return has;
@@ -260,8 +260,8 @@ void stores_await_purged (sim_t *sim)
         tombstones_left_t left = {
             .sim = sim, .time_us = time_us, .brief = sim->plan.purges_expired_only};
         for (; node < sim->plan.nodes_count && left.count == 0; node++)
-            store_scan (sim->nodes[node].store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0,
-                        s_find_tombstone, &left);
+            (void) store_scan (sim->nodes[node].store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0,
+                               s_find_tombstone, &left);
         /* A damaged tombstone cannot be purged. */
         if (left.count == 0 || sim->failed ||
             exemptions_apply (sim, EXEMPT_DAMAGED_RECORD, inventory_damaged_header (sim)))

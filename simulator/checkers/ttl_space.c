@@ -45,8 +45,8 @@ void ttl_space_check (sim_t *sim)
         search_t search = {.until_ms = last_ms};
         if (!membership_has (&sim->nodes[i]))
             continue;
-        store_scan (sim->nodes[i].store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_look,
-                    &search);
+        (void) store_scan (sim->nodes[i].store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_look,
+                           &search);
         if (search.count > 0)
             sim_fail (sim, "space", "node%zu holds %u records with values that ended long ago",
                       i + 1, search.count);

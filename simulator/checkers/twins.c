@@ -49,8 +49,8 @@ uint8_t twins_witnessed (uint32_t key, bytes_t context, const uint8_t *put_id)
     char name[32];
     context_t seen;
     unsigned fields = 0;
-    context_open (context, hash_bytes (names_key (key, name, sizeof name)), &seen,
-                  &(seen_times_t){0});
+    context_open_or_empty (context, hash_bytes (names_key (key, name, sizeof name)), &seen,
+                           &(seen_times_t){0});
     for (uint8_t field = 0; field < NAMES_FIELDS; field++) {
         dot_t dot = witness_dot (bytes_view (put_id, LIMIT_PUT_ID_BYTES), names_field (field));
         fields |= (unsigned) context_covers_in (&seen, names_field (field), dot) << field;

@@ -11,6 +11,6 @@ void bdb_watch (store_t *self, const folder_pin_t *pin);
 
 /*  Works as store_destroy, for a store of bdb_open. Returns -1 if the store has failed, before or
  *  in its last checkpoint. `why` (LIMIT_SENTENCE_BYTES, or NULL) then has cause and remedy. */
-int bdb_close (store_t **self_p, char *why);
+[[nodiscard]] int bdb_close (store_t **self_p, char *why);
 
 #endif

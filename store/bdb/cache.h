@@ -25,7 +25,8 @@ uint64_t cache_plan_bytes (const store_options_t *options);
 
 /*  Configures the cache of an environment that is not open yet. The thread's writes report to
  *  `io_error`. Returns 0 or an error; the caller destroys `*self_p` in both cases. */
-int cache_new (cache_t **self_p, DB_ENV *env, const store_options_t *options, io_error_t *io_error);
+[[nodiscard]] int cache_new (cache_t **self_p, DB_ENV *env, const store_options_t *options,
+                             io_error_t *io_error);
 uint64_t cache_bytes (const cache_t *self);
 /*  The part of that size which the pages leave to the table of leaf_index.h. */
 size_t cache_index_bytes (const cache_t *self);
@@ -33,7 +34,7 @@ size_t cache_index_bytes (const cache_t *self);
 /*  Watches the growth in place of the thread. Call it between two records of a recovery. */
 void cache_recovering (cache_t *self);
 /*  Starts the thread, once the databases are open. Returns 0 or an errno. */
-int cache_start (cache_t *self);
+[[nodiscard]] int cache_start (cache_t *self);
 /*  Ends the thread. Call it before the environment closes, and cache_destroy afterwards. Both
  *  accept NULL. */
 void cache_stop (cache_t *self);

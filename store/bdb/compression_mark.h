@@ -18,12 +18,13 @@
 bool compression_mark_is_in (store_database_t database, bytes_t key);
 /*  Writes that row in the open batch, with the mark unless `compression` is COMPRESSION_NONE. An
  *  empty row deletes the identity. */
-int compression_mark_put (btrees_t *trees, compression_t compression, bytes_t row);
+[[nodiscard]] int compression_mark_put (btrees_t *trees, compression_t compression, bytes_t row);
 
 /*  Call it after btrees_open. It makes the mark and the spare dictionary fit STORE_DATA, puts them
  *  on disk, and then lets the trees compress if `*compression` is COMPRESSION_ZSTD. Any other
  *  value is replaced by what the folder holds. `copied`: this process has just written all of
  *  STORE_DATA anew. `members` is the database of STORE_MEMBERS. */
-int compression_mark_settle (btrees_t *trees, DB *members, compression_t *compression, bool copied);
+[[nodiscard]] int compression_mark_settle (btrees_t *trees, DB *members, compression_t *compression,
+                                           bool copied);
 
 #endif

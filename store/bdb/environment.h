@@ -16,21 +16,22 @@ extern const char *const environment_files[STORE_DATABASES];
 /*  Finds the end of the log, at which recovery will append. Its file is 0 if there is no log, or if
  *  that cannot be read: recovery reports why. `db_message` (LIMIT_SENTENCE_BYTES) gets the message
  *  of an error. */
-int environment_find_log_end (const char *folder, lsn_t *end, char *db_message);
+[[nodiscard]] int environment_find_log_end (const char *folder, lsn_t *end, char *db_message);
 
 /*  Cuts the log at that end, and syncs all files and their names. Berkeley DB takes all that it can
  *  read for durable, but a killed process leaves its writes in the kernel's cache. Recovery would
  *  write pages ahead of the log on disk, and its checkpoint would skip those that look current. */
-int environment_prepare (const char *folder, lsn_t end);
+[[nodiscard]] int environment_prepare (const char *folder, lsn_t end);
 
 /*  Opens a new handle on the folder of `options`, and runs recovery. Sets `recovery_us`. */
-int environment_open (DB_ENV *env, store_options_t *options);
+[[nodiscard]] int environment_open (DB_ENV *env, store_options_t *options);
 
 /*  Opens or creates a database. `page_bytes` is for a new one; 0: the default. */
-int environment_open_database (DB_ENV *env, DB **databases, store_database_t database,
-                               uint32_t page_bytes);
+[[nodiscard]] int environment_open_database (DB_ENV *env, DB **databases, store_database_t database,
+                                             uint32_t page_bytes);
 /*  Opens a database anew. Its cached pages are never written or used again. */
-int environment_reopen_database (DB_ENV *env, DB **databases, store_database_t database);
+[[nodiscard]] int environment_reopen_database (DB_ENV *env, DB **databases,
+                                               store_database_t database);
 
 /*  Closes all that is open, and writes no page. `env` may be NULL. */
 void environment_close (DB_ENV *env, DB **databases, bool failed);

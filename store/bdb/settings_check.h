@@ -13,9 +13,9 @@
 
 /*  Checks what an environment with a log alone can show. A recovery with other folders or without
  *  its log would already do harm, so this comes before it. */
-int settings_check_log (DB_ENV *env);
+[[nodiscard]] int settings_check_log (DB_ENV *env);
 /*  Checks an open environment, which must have exactly these flags of DB_ENV->open. */
-int settings_check_environment (DB_ENV *env, uint32_t open_flags);
-int settings_check_database (DB *db);
+[[nodiscard]] int settings_check_environment (DB_ENV *env, uint32_t open_flags);
+[[nodiscard]] int settings_check_database (DB *db);
 
 #endif

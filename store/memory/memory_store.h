@@ -30,7 +30,7 @@ void memory_store_clear_faults (store_t *self);
 /*  A flush in two steps. Its end makes only those commits durable that preceded its start. */
 void memory_store_begin_flush (store_t *self);
 /*  STORE_OK or STORE_FAILED, as store_flush. */
-int memory_store_end_flush (store_t *self);
+[[nodiscard]] int memory_store_end_flush (store_t *self);
 
 /*  From now on, `share` of 1,024 probes are cold. A scan is cold as often at its first record, and
  *  half as often at each further one. */

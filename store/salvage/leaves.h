@@ -51,7 +51,7 @@ typedef struct leaves leaves_t;
 leaves_t *leaves_new (int file, const leaves_options_t *options, leaves_report_t *report);
 void leaves_destroy (leaves_t **self_p);
 /*  The errno of the first failed read, or 0. A page that fails with EIO is damaged instead. */
-int leaves_error (const leaves_t *self);
+[[nodiscard]] int leaves_error (const leaves_t *self);
 
 /*  Move to the first entry whose key is not below `key`, and to the next one. False at the end. */
 bool leaves_seek (leaves_t *self, leaves_cursor_t *cursor, bytes_t key);

@@ -58,8 +58,8 @@ static void s_check (work_t *self, bool done)
 /*  Reads a file of the log in place of the one before. False if there is none. */
 static bool s_log_read (work_t *self, uint32_t number, log_file_t *log)
 {
-    folder_path (self->shadow, log_files_name (number).text, log->path);
-    int file = open (log->path, O_RDONLY | O_CLOEXEC);
+    bool named = folder_path (self->shadow, log_files_name (number).text, log->path) == 0;
+    int file = named ? open (log->path, O_RDONLY | O_CLOEXEC) : -1;
     s_check (self, file >= 0 || errno == ENOENT);
     off_t size = file < 0 ? 0 : lseek (file, 0, SEEK_END);
     log->size = size > 0 && size < UINT32_MAX ? (size_t) size : 0;
@@ -121,10 +121,9 @@ static lsn_t s_find_start (work_t *self, lsn_t checkpoint, log_file_t *log)
 static void s_log_remove (work_t *self, uint32_t number, int step)
 {
     char path[PATH_MAX];
-    do {
-        folder_path (self->shadow, log_files_name (number).text, path);
+    while (folder_path (self->shadow, log_files_name (number).text, path) == 0 &&
+           unlink (path) == 0)
         number += (uint32_t) step;
-    } while (unlink (path) == 0);
     s_check (self, errno == ENOENT);
 }
 

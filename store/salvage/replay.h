@@ -25,6 +25,6 @@ typedef struct {
 
 /*  Afterwards the shadow has a file for each database. Returns 0, or an errno if the shadow cannot
  *  be written. */
-int replay_shadow (const char *shadow, uint64_t cache_bytes, replay_t *result);
+[[nodiscard]] int replay_shadow (const char *shadow, uint64_t cache_bytes, replay_t *result);
 
 #endif

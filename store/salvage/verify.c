@@ -38,21 +38,21 @@ static void s_keep (char name[LIMIT_NAME_BYTES + 1], bytes_t text)
 /*  Decodes a row of slots.db or members.db. Returns NULL, or the error. */
 static const char *s_row (verify_t *self, bytes_t key, bytes_t value)
 {
-    const char *why = NULL;
+    const char *why = NULL; /* A decoder sets it if it fails. */
     if (self->database == STORE_SLOTS) {
         slot_t slot;
-        codec_decode (&slot_schema, value, &slot, &why);
+        (void) codec_decode (&slot_schema, value, &slot, &why);
         codec_clear (&slot_schema, &slot);
     } else if (bytes_equal (key, bytes_text (IDENTITY_ROW_KEY))) {
         identity_t identity;
-        identity_row_decode (value, &identity, &why);
+        (void) identity_row_decode (value, &identity, &why);
         self->partitions = identity.partitions;
         s_keep (self->node, identity.node_name);
         s_keep (self->cluster, identity.cluster_name);
         codec_clear (&identity_schema, &identity);
     } else if (bytes_begin (key, bytes_text (STORE_USER_PREFIX))) {
         user_row_t row;
-        codec_decode (&user_row_schema, value, &row, &why);
+        (void) codec_decode (&user_row_schema, value, &row, &why);
         codec_clear (&user_row_schema, &row);
     } else if (bytes_equal (key, bytes_text (STORE_PROMISE_KEY)))
         why = value.size == sizeof (uint64_t) ? NULL : "the promise of purged keys is no number";
@@ -60,7 +60,7 @@ static const char *s_row (verify_t *self, bytes_t key, bytes_t value)
         why = value.size % (2 * sizeof (uint64_t)) == 0 ? NULL : "the members' marks are cut off";
     else if (!bytes_begin (key, bytes_text (STORE_SUMMARY_PREFIX))) {
         member_t member;
-        codec_decode (&member_schema, value, &member, &why);
+        (void) codec_decode (&member_schema, value, &member, &why);
         codec_clear (&member_schema, &member);
     }
     return why;

@@ -17,6 +17,6 @@ typedef struct {
  *  as is each copy of a dictionary, and `compare` finds their summary right; VERIFY_NEWER if
  *  `is_readable` refuses the folder; else -1. `checks` may be NULL. `sentence`
  *  (LIMIT_SENTENCE_BYTES) gets a description of the content, or the error. */
-int verify_folder (const char *folder, const verify_checks_t *checks, char *sentence);
+[[nodiscard]] int verify_folder (const char *folder, const verify_checks_t *checks, char *sentence);
 
 #endif

@@ -193,7 +193,7 @@ static void s_ask (sim_t *sim, op_t op)
             GIVE (request, &request, value, name);
         buffer_t buffer;
         buffer_init (&buffer, LIMIT_PEER_FRAME_BYTES);
-        codec_encode (&request_schema, &request, &buffer);
+        (void) codec_encode (&request_schema, &request, &buffer);
         letter_t *letter = letter_new (ROLE_COORDINATOR);
         letter->client = bytes_copy (&key, sizeof key);
         letter->frame = buffer_take (&buffer);

@@ -67,7 +67,7 @@ static void s_ask (void *line, const question_t *question)
     else if (put && question->context.size > 0)
         GIVE (request, &request, context, question->context);
     self->request.size = 0;
-    codec_encode (&request_schema, &request, &self->request);
+    (void) codec_encode (&request_schema, &request, &self->request);
     zmq_send (self->socket, "", 0, ZMQ_SNDMORE);
     zmq_send (self->socket, self->request.data, self->request.size, 0);
 }

@@ -135,7 +135,7 @@ static void s_send (pump_t *self, uint64_t number, size_t bytes, bytes_t context
     if (context.size > 0)
         GIVE (request, &request, context, context);
     self->buffer.size = 0;
-    codec_encode (&request_schema, &request, &self->buffer);
+    (void) codec_encode (&request_schema, &request, &self->buffer);
     self->due_us[flight % FLIGHTS_MAX] = due_us;
     self->numbers[flight % FLIGHTS_MAX] = number;
     self->gets[flight % FLIGHTS_MAX] = bytes == SIZE_MAX;

@@ -208,7 +208,7 @@ int servers_ask (const servers_t *self, size_t index, const char *op, zmq_msg_t 
     buffer_init (&buffer, 4096);
     request_t request = {0};
     GIVE (request, &request, op, bytes_text (op));
-    codec_encode (&request_schema, &request, &buffer);
+    (void) codec_encode (&request_schema, &request, &buffer);
     zmq_setsockopt (socket, ZMQ_LINGER, &linger, sizeof linger);
     zmq_setsockopt (socket, ZMQ_RCVTIMEO, &reply_ms, sizeof reply_ms);
     zmq_setsockopt (socket, ZMQ_RECONNECT_IVL, &again_ms, sizeof again_ms);

@@ -6,7 +6,7 @@
 static bool s_is_catching_up (const schema_t *schema, const void *reply)
 {
     buffer_t frame = {.maximum = 1024};
-    codec_encode (schema, reply, &frame);
+    cr_assert_eq (codec_encode (schema, reply, &frame), 0);
     bool is = cw_is_catching_up (&(cw_result_t){.reply = {frame.data, frame.size}});
     buffer_clear (&frame);
     return is;

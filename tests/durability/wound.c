@@ -75,7 +75,7 @@ static int s_use_newer_format (store_t *store, wound_t *self)
         return STORE_FAILED;
     identity.used |= ~CAPABILITIES_KNOWN;
     buffer_init (&newer, SIZE_MAX);
-    codec_encode (&identity_schema, &identity, &newer);
+    (void) codec_encode (&identity_schema, &identity, &newer);
     codec_clear (&identity_schema, &identity);
     int rc = store_put (store, STORE_MEMBERS, bytes_text ("charter"), buffer_view (&newer));
     buffer_clear (&newer);

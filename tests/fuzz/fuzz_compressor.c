@@ -86,8 +86,8 @@ static void s_object (compressor_t *compressor, bytes_t input)
     for (int i = 0; i < 3 && s_is_object (input); i++) {
         buffer_append (&object, input.data, input.size);
         record.size = 0;
-        record_encode (&(stored_t){.flags = RECORD_TYPED, .object = buffer_view (&object)},
-                       &record);
+        (void) record_encode (&(stored_t){.flags = RECORD_TYPED, .object = buffer_view (&object)},
+                              &record);
         s_round_trip (compressor, buffer_view (&record));
     }
     buffer_clear (&object);

@@ -110,7 +110,7 @@ static void s_check_write (key_copy_t *key)
     if (!key_copy_write (key, 3000, &request))
         return;
     GIVE (request, &request, key, bytes_text ("k"));
-    codec_encode (&request_schema, &request, &frame);
+    (void) codec_encode (&request_schema, &request, &frame);
     op_t op = request_decode (buffer_view (&frame), &decoded, why, sizeof why);
     assert (op != OP_COUNT);
     request_clear (&decoded);

@@ -90,7 +90,7 @@ static void s_synced (stage_t *self, size_t node, uint64_t sequence)
     message_t *message = message_new (MESSAGE_synced);
     message->from.role = ROLE_SYNCER;
     message->synced.sequence = sequence;
-    store_flush (self->stores[node]);
+    (void) store_flush (self->stores[node]);
     s_post (self, self->role == &replica_role && node == 1 ? 0 : node, &message);
 }
 
@@ -393,7 +393,7 @@ static void s_damage (stage_t *self)
     uint64_t hash = hash_bytes (key);
     uint32_t partition = ring_partition (self->settings.partitions, hash);
     bytes_t place = record_key (data, partition, hash, key);
-    store_put (store, STORE_DATA, place, bytes_view (junk, choice % sizeof junk));
+    (void) store_put (store, STORE_DATA, place, bytes_view (junk, choice % sizeof junk));
 }
 
 /*  Advances time to each timer, and delivers all messages. */

@@ -131,6 +131,19 @@ Test (catalogue, an_enum_whose_row_allows_any_byte_keeps_the_value_of_a_newer_re
                   -1);
 }
 
+Test (catalogue, a_failure_is_empty_for_a_caller_that_asks_for_that)
+{
+    dot_t dot = {.actor = 7, .counter = 9};
+    bytes_t bytes = codec_encode_or_empty (&dot_schema, &dot, 3);
+    cr_assert (bytes_equal (bytes, bytes_text ("\x92\x07\x09")));
+    cr_assert_eq (codec_encode_or_empty (&dot_schema, &dot, 2).size, 0);
+    codec_decode_or_empty (&dot_schema, bytes_view (bytes.data, 2), &dot);
+    cr_assert (dot.actor == 0 && dot.counter == 0);
+    codec_decode_or_empty (&dot_schema, bytes, &dot);
+    cr_assert (dot.actor == 7 && dot.counter == 9);
+    bytes_clear (&bytes);
+}
+
 static void s_round_trip (const schema_t *schema, uint64_t *seed)
 {
     void *item = items_new (seed, schema);

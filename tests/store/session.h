@@ -64,12 +64,12 @@ static inline void session_record (bytes_t value, uint64_t renewals, buffer_t *r
     bytes_write_number (ends, ends_ms, sizeof ends);
     pack_bin (&object, bytes_view (ends, sizeof ends));
     record->size = 0;
-    record_encode (&(stored_t) {.flags = RECORD_ENDS | RECORD_TYPED | RECORD_KEY_ENDS,
-                                .live = 1,
-                                .hash = ~renewals,
-                                .seen_ms = ends_ms,
-                                .object = buffer_view (&object)},
-                   record);
+    (void) record_encode (&(stored_t) {.flags = RECORD_ENDS | RECORD_TYPED | RECORD_KEY_ENDS,
+                                       .live = 1,
+                                       .hash = ~renewals,
+                                       .seen_ms = ends_ms,
+                                       .object = buffer_view (&object)},
+                          record);
     buffer_clear (&object);
 }
 

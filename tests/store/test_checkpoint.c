@@ -76,7 +76,7 @@ static void s_write (store_t *store)
     for (int i = 0; i < RECORDS; i++) {
         char text[16];
         uint8_t data[6000];
-        store_put (store, STORE_DATA, bdb_rig_key (text, i), bdb_rig_value (data, i));
+        (void) store_put (store, STORE_DATA, bdb_rig_key (text, i), bdb_rig_value (data, i));
     }
     cr_assert_eq (store_commit (store), STORE_OK, "%s", store_error (store));
 }
@@ -399,8 +399,8 @@ static uint64_t s_stall_ms (store_t *store, unsigned values)
     uint64_t before_ms = 0;
     for (unsigned i = 0; i < values; i++) {
         uint64_t key = store_written (store);
-        store_put (store, STORE_DATA, bytes_view (&key, sizeof key),
-                   bytes_view (value, sizeof value));
+        (void) store_put (store, STORE_DATA, bytes_view (&key, sizeof key),
+                          bytes_view (value, sizeof value));
         before_ms = s_paused_ms;
         cr_assert_eq (store_commit (store), STORE_OK);
     }

@@ -51,8 +51,10 @@ static bytes_t s_session (uint64_t seed, size_t size, uint64_t renewals)
 static bytes_t s_finish (void)
 {
     s_record.size = 0;
-    record_encode (&(stored_t){.flags = RECORD_TYPED, .object = buffer_view (&s_object)},
-                   &s_record);
+    cr_assert_eq (
+        record_encode (&(stored_t){.flags = RECORD_TYPED, .object = buffer_view (&s_object)},
+                       &s_record),
+        0);
     s_object.size = 0;
     return buffer_view (&s_record);
 }

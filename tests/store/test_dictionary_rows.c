@@ -171,7 +171,8 @@ static void s_check_reads (void)
     cr_assert_eq (s_count_lost (s_store), 0);
     for (size_t i = 0; i < sizeof prefixes / sizeof *prefixes; i++) {
         tally_t scan = {.prefix = prefixes[i]};
-        store_scan (s_store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, scan.prefix, s_visit, &scan);
+        (void) store_scan (s_store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, scan.prefix, s_visit,
+                           &scan);
         cr_assert_eq (scan.count, KEYS, "with a prefix of %zu bytes", scan.prefix);
     }
 }
@@ -288,8 +289,8 @@ Test (dictionary_rows, a_renewal_logs_few_bytes)
         for (unsigned renewals = 0; renewals < 24; renewals++) {
             before = renewals == 4 ? store_watermark (s_store) : before;
             session_record (session_text (text, sizes[i], i), renewals, &s_buffer);
-            store_get (s_store, STORE_DATA, s_key (KEYS + i), &(bytes_t){0});
-            store_put (s_store, STORE_DATA, s_key (KEYS + i), buffer_view (&s_buffer));
+            (void) store_get (s_store, STORE_DATA, s_key (KEYS + i), &(bytes_t){0});
+            (void) store_put (s_store, STORE_DATA, s_key (KEYS + i), buffer_view (&s_buffer));
             if (renewals == 3 || renewals == 23)
                 s_flush ();
         }

@@ -106,7 +106,7 @@ static void s_check (rig_t *rig, store_t *store)
                       bytes_view (record.data, prefix ? prefix : record.size));
     }
     for (store_database_t database = STORE_DATA; database <= STORE_HINTS; database++)
-        store_scan (store, database, (bytes_t){0}, (bytes_t){0}, prefix, s_digest, &found);
+        (void) store_scan (store, database, (bytes_t){0}, (bytes_t){0}, prefix, s_digest, &found);
     EXPECT (rig, found == wanted, "a scan differs. %s", store_error (store));
 }
 

@@ -163,8 +163,8 @@ static void s_write_much (store_t *store)
     for (int i = 0; i < LARGE_VALUES; i++) {
         char text[16];
         memset (data, i + 1, LARGE_BYTES);
-        store_put (store, STORE_DATA, bdb_rig_key (text, i), bytes_view (data, LARGE_BYTES));
-        store_commit (store);
+        (void) store_put (store, STORE_DATA, bdb_rig_key (text, i), bytes_view (data, LARGE_BYTES));
+        (void) store_commit (store);
     }
     free (data);
     cr_assert_eq (store_flush (store), STORE_OK, "%s", store_error (store));

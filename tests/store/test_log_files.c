@@ -106,7 +106,7 @@ Test (log_files, the_next_file_begins_in_the_thread_that_flushes, .timeout = 120
         for (int j = 0; j < VALUES; j++) {
             char text[16];
             bytes_t key = bdb_rig_key (text, (i * VALUES + j) % 5000);
-            store_put (store, STORE_DATA, key, bytes_view (value, sizeof value));
+            (void) store_put (store, STORE_DATA, key, bytes_view (value, sizeof value));
         }
         cr_assert_eq (store_commit (store), STORE_OK);
         s_beside (s_flush, store);

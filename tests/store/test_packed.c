@@ -95,7 +95,7 @@ Test (packed, an_entry_has_the_documented_bytes)
                              .seen_ms = 9,
                              .object = bytes_view (object, sizeof object - 1)};
     packed_room_t room;
-    record_encode (&record, &s_buffer);
+    cr_assert_eq (record_encode (&record, &s_buffer), 0);
     bytes_t packed = packed_encode (buffer_view (&s_buffer), &room).entry;
     packed = bytes_view (packed.data + RECORD_HEADER_BYTES, packed.size - RECORD_HEADER_BYTES);
     cr_assert (bytes_equal (packed, bytes_view (entry, sizeof entry - 1)));
@@ -111,7 +111,7 @@ Test (packed, an_unusual_record_stays_whole)
     for (size_t i = 0; i < sizeof records / sizeof *records; i++) {
         packed_room_t room;
         s_buffer.size = 0;
-        record_encode (&records[i], &s_buffer);
+        cr_assert_eq (record_encode (&records[i], &s_buffer), 0);
         cr_assert_eq (packed_encode (buffer_view (&s_buffer), &room).entry.data, s_buffer.data);
     }
 }

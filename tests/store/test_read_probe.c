@@ -219,7 +219,7 @@ Test (read_probe, hot_records_outlast_a_transfer_and_give_way_to_newer_ones)
         for (uint32_t i = 0; i < 12000; i++)
             s_check_hot (first + i % 40 * 100);
         for (uint32_t i = 0; i < KEYS; i++)
-            store_get (s_store, STORE_DATA, s_key (key, i), &value);
+            (void) store_get (s_store, STORE_DATA, s_key (key, i), &value);
         uint64_t before = store_cache (s_store).misses;
         for (uint32_t i = 0; i < 40; i++)
             cr_assert_eq (s_check_hot (first + i * 100), 0);
@@ -237,7 +237,7 @@ Test (read_probe, a_hot_record_is_never_outdated)
         s_check_hot (number);
         if (rng_below (&s_rng, 10) > 0)
             continue;
-        store_probe_hot (s_store, s_key (key, number)); /* and no get follows */
+        (void) store_probe_hot (s_store, s_key (key, number)); /* and no get follows */
         if (rng_below (&s_rng, 2) > 0)
             s_check (number + 1, 0);
         s_put (number, sizes[rng_below (&s_rng, 7)]);
@@ -511,7 +511,7 @@ Test (read_probe, a_reader_does_not_read_the_cells_of_a_transfer_that_have_arriv
     s_scan ();
     s_check (599, 0);
     for (uint32_t i = 0; i < 500; i += 20)
-        store_probe (s_store, STORE_DATA, s_key (key, i));
+        (void) store_probe (s_store, STORE_DATA, s_key (key, i));
     cr_assert_geq (store_noted (s_store), 10);
     s_arrives = true;
     s_uses = 0;
@@ -531,7 +531,7 @@ Test (read_probe, a_miss_changes_nothing)
         for (int k = 0; k < 8; k++)
             s_cached[rng_below (&s_rng, 4096)] = false;
         uint32_t other = (uint32_t) rng_below (&s_rng, KEYS);
-        store_probe (s_store, STORE_DATA, s_key (key, other)); /* and is given up */
+        (void) store_probe (s_store, STORE_DATA, s_key (key, other)); /* and is given up */
         store_forget_noted (s_store);
         if (rng_below (&s_rng, 4) > 0)
             s_check (number, size);

@@ -246,9 +246,9 @@ Test (recovery_check, a_page_of_zeros_that_recovery_has_read_is_damage, .timeout
     pid_t child = fork ();
     if (child == 0) {
         store_t *store = bdb_rig_open (folder);
-        store_delete (store, STORE_DATA, key);
-        store_commit (store);
-        store_flush (store);
+        (void) store_delete (store, STORE_DATA, key);
+        (void) store_commit (store);
+        (void) store_flush (store);
         kill (getpid (), SIGKILL);
     }
     cr_assert_eq (waitpid (child, NULL, 0), child);

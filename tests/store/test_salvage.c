@@ -82,10 +82,11 @@ static void s_record (unsigned number, uint32_t version, buffer_t *record)
         bytes_write_number (object + size - 9, 0xc400c400c400, 6); /* three empty bins */
     }
     record->size = 0;
-    record_encode (&(stored_t){.flags = number % 3 ? RECORD_TYPED : 0,
-                               .live = 1,
-                               .object = bytes_view (object, size)},
-                   record);
+    cr_assert_eq (record_encode (&(stored_t){.flags = number % 3 ? RECORD_TYPED : 0,
+                                             .live = 1,
+                                             .object = bytes_view (object, size)},
+                                 record),
+                  0);
 }
 
 static void s_change (rig_t *rig, store_t *store, model_key_t *keys)

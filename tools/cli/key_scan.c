@@ -62,7 +62,7 @@ static command_exit_t s_take_page (key_scan_t *self, part_t *part, bytes_t reply
         return command_fail_reply ("`keys` is not a list of keys");
     keys_reply_t listed = {0};
     if (self->digests)
-        codec_decode (&keys_reply_schema, reply, &listed, NULL);
+        codec_decode_or_empty (&keys_reply_schema, reply, &listed);
     for (size_t i = 0; i < page.count && !self->stopped; i++) {
         bytes_t key = bytes_view (page.keys[i].data, page.keys[i].size);
         self->digest = listed.digests.count == page.count ? listed.digests.items[i].hash : 0;

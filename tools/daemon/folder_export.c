@@ -280,8 +280,9 @@ static uint64_t s_date (const export_t *self)
         uint64_t since_ms = rows.identity.unconfirmed > 0 ? rows.identity.unconfirmed_ms : 0;
         codec_clear (&load_rows_reply_schema, &rows);
         dating_t dating = {.until_ms = since_ms > 0 ? since_ms : UINT64_MAX};
-        store_scan (part->store, STORE_DATA, none, none, 0, s_date_record, &dating);
-        store_scan (part->store, STORE_HINTS, none, none, 0, s_date_record, &dating);
+        /* A failure is final, so the export itself reports it. */
+        (void) store_scan (part->store, STORE_DATA, none, none, 0, s_date_record, &dating);
+        (void) store_scan (part->store, STORE_HINTS, none, none, 0, s_date_record, &dating);
         newest_ms = MAX_OF (newest_ms, dating.newest_ms > 0 ? dating.newest_ms : since_ms);
     }
     return newest_ms > 0 ? MIN_OF (newest_ms, now_ms) : now_ms;

@@ -213,8 +213,7 @@ int shard_folders_discard (const char *data, unsigned shard, char *why)
 {
     char folder[PATH_MAX], discarded[PATH_MAX];
     folder_of_shard (data, shard, folder);
-    folder_path (data, DISCARDED, discarded);
-    if (s_keep_asides (data, folder, shard) == 0) {
+    if (folder_path (data, DISCARDED, discarded) == 0 && s_keep_asides (data, folder, shard) == 0) {
         /* A crash must not leave half a store to be salvaged. A mount point is emptied in place. */
         s_delete (discarded);
         bool moved = rename (folder, discarded) == 0;

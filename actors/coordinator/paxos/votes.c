@@ -157,7 +157,7 @@ static bool s_are_equal (const operation_t *operation)
 static uint64_t s_last_revision (bytes_t state)
 {
     object_t object;
-    object_decode (state, &object); /* A malformed state decodes as empty. */
+    object_decode_or_empty (state, &object);
     uint64_t last = revisions_last (object.revisions);
     object_data_release (&object);
     return last;

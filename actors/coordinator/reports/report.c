@@ -548,10 +548,7 @@ static void s_gather (coordinator_t *self, stats_t *stats)
 
 static bytes_t s_event (const stats_t *stats)
 {
-    buffer_t buffer;
-    buffer_init (&buffer, LIMIT_EVENT_BYTES);
-    codec_encode (&stats_schema, stats, &buffer);
-    return buffer_take (&buffer);
+    return codec_encode_or_empty (&stats_schema, stats, LIMIT_EVENT_BYTES);
 }
 
 static void s_stats (coordinator_t *self, operation_t *operation)

@@ -24,12 +24,9 @@ static bool s_asks (const request_t *request, const char *action)
 static void s_reply (gossip_t *self, uint64_t request, user_reply_t *reply)
 {
     message_t *message = message_new (MESSAGE_admin_reply);
-    buffer_t buffer;
-    buffer_init (&buffer, SIZE_MAX);
-    codec_encode (&user_reply_schema, reply, &buffer);
+    bytes_t users = codec_encode_or_empty (&user_reply_schema, reply, SIZE_MAX);
     codec_clear (&user_reply_schema, reply);
-    message->admin_reply =
-        (admin_reply_t){.request = request, .status = STATUS_OK, .users = buffer_take (&buffer)};
+    message->admin_reply = (admin_reply_t){.request = request, .status = STATUS_OK, .users = users};
     effects_send_here (EFFECTS (self), ROLE_COORDINATOR, &message);
 }
 

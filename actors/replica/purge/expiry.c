@@ -71,7 +71,7 @@ int expiry_end_key (replica_t *self, const purge_task_t *task)
 {
     object_t left;
     key_expiry_expire (&task->object, task->entry->wall_ms, &left);
-    store_afford (self->store, task->record.bytes); /* paces it, and refuses nothing */
+    (void) store_afford (self->store, task->record.bytes); /* paces it, and refuses nothing */
     int rc = records_save (&self->records, task->place, &left, &task->record, task->wall_ms, NULL);
     self->expiry.removed += task->record.live - object_live (&left);
     object_clear (&left);

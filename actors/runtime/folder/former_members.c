@@ -44,7 +44,8 @@ static load_rows_reply_t s_find (const char *folder, store_t *recovered)
 {
     load_rows_reply_t former = {.identity = {.cluster = 0}};
     if (recovered)
-        store_scan (recovered, STORE_MEMBERS, (bytes_t){0}, (bytes_t){0}, 0, s_row, &former);
+        /* A damaged store gives the rows before the damage. */
+        (void) store_scan (recovered, STORE_MEMBERS, (bytes_t){0}, (bytes_t){0}, 0, s_row, &former);
     else
         members_file_scan (folder, s_row, &former);
     return former;

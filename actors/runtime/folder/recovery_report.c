@@ -15,16 +15,14 @@ static void s_refuse (recovery_report_t *self, const event_t *event, const char 
     char why[LIMIT_SENTENCE_BYTES];
     request_t request = {0};
     error_reply_t failure = {0};
-    buffer_t buffer;
     if (event->kind == EVENT_REQUEST)
         request_decode (event->frame, &request, why, sizeof why);
     GIVE (error_reply, &failure, status, bytes_text (status_name (STATUS_UNAVAILABLE)));
     if (request.id.size > 0)
         GIVE (error_reply, &failure, id, bytes_lend (request.id));
     GIVE (error_reply, &failure, message, bytes_text (text));
-    buffer_init (&buffer, SIZE_MAX);
-    codec_encode (&error_reply_schema, &failure, &buffer);
-    bytes_t frame = buffer_take (&buffer), instead = bytes_copy (frame.data, frame.size);
+    bytes_t frame = codec_encode_or_empty (&error_reply_schema, &failure, SIZE_MAX);
+    bytes_t instead = bytes_copy (frame.data, frame.size);
     client_socket_reply (self->socket, event->client, &frame, &instead);
     request_clear (&request);
 }

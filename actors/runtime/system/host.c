@@ -100,7 +100,8 @@ static bool s_find_thread (role_id_t role, const char *state, char folder[PATH_M
     snprintf (wanted, sizeof wanted, " (%s) %s", role_name (role), state);
     bool found = false;
     for (const struct dirent *entry; !found && (entry = readdir (threads));) {
-        folder_path ("/proc/self/task", entry->d_name, folder);
+        if (folder_path ("/proc/self/task", entry->d_name, folder) != 0)
+            continue;
         folder_load (folder, "stat", line, sizeof line);
         found = entry->d_name[0] != '.' && strstr (line, wanted);
     }

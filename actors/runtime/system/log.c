@@ -138,8 +138,5 @@ bytes_t log_event (const log_t *self, level_t level, const char *text)
     GIVE (log_event, &event, time, host_wall_ms ());
     GIVE (log_event, &event, level, bytes_text (level_name (level)));
     GIVE (log_event, &event, message, bytes_view (text, MIN_OF (size, LIMIT_SENTENCE_BYTES)));
-    buffer_t buffer;
-    buffer_init (&buffer, LIMIT_EVENT_BYTES);
-    codec_encode (&log_event_schema, &event, &buffer); /* cannot pass the maximum */
-    return buffer_take (&buffer);
+    return codec_encode_or_empty (&log_event_schema, &event, LIMIT_EVENT_BYTES);
 }

@@ -19,10 +19,10 @@ typedef struct {
 /*  Creates the shadow, for bdb_open with `overlay`. If a node uses the folder or the copy fails,
  *  returns -1 with a message in `why` (LIMIT_SENTENCE_BYTES). In both cases call overlay_close,
  *  after the store is closed. */
-int overlay_open (overlay_t *self, const char *folder, char *why);
+[[nodiscard]] int overlay_open (overlay_t *self, const char *folder, char *why);
 /*  Works as overlay_open for a caller that holds the folder's lock. The shadow is a subfolder of
  *  that folder. */
-int overlay_open_inside (overlay_t *self, const char *folder, char *why);
+[[nodiscard]] int overlay_open_inside (overlay_t *self, const char *folder, char *why);
 void overlay_close (overlay_t *self);
 /*  Removes the shadows of killed processes from a folder, if they are at least so old. */
 void overlay_remove_stale (const char *tmp, unsigned age_s);

@@ -56,6 +56,6 @@ size_t readers_noted (const readers_t *self);
 void readers_forget (readers_t *self);
 void readers_start (readers_t *self, uint64_t read_id);
 bool readers_next (readers_t *self, uint64_t *read_id);
-int readers_signal (const readers_t *self);
+[[nodiscard]] int readers_signal (const readers_t *self);
 
 #endif

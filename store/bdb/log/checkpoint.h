@@ -41,11 +41,11 @@ typedef struct {
 
 /*  Takes the end of the log as the last checkpoint. Call it once after recovery, with the fields up
  *  to `log_bytes` set. Returns 0 or an error. */
-int checkpoint_open (checkpoint_t *self);
+[[nodiscard]] int checkpoint_open (checkpoint_t *self);
 
 /*  The bytes logged since the last checkpoint began: the least that a recovery would read. Returns
  *  0 or an error. */
-int checkpoint_logged (const checkpoint_t *self, uint64_t *bytes);
+[[nodiscard]] int checkpoint_logged (const checkpoint_t *self, uint64_t *bytes);
 
 /*  Notes that a thread makes checkpoints. Call it at each test whether one is due. */
 void checkpoint_attend (checkpoint_t *self);
@@ -64,15 +64,15 @@ bool checkpoint_try_file_list (checkpoint_t *self);
 void checkpoint_release_file_list (checkpoint_t *self);
 
 /*  Writes and syncs all dirty pages. With `hurry`, pauses are minimal. Returns 0 or an error. */
-int checkpoint_make (checkpoint_t *self, bool hurry);
+[[nodiscard]] int checkpoint_make (checkpoint_t *self, bool hurry);
 
 /*  A write stall, for the writer's thread after each commit; `written` is store_written. If a
  *  recovery would read more than twice `log_bytes`, checkpoints do not keep up. The writer then
  *  waits, longer with more log, and 100 ms at most. It does not wait while no thread makes
  *  checkpoints, as during a backup. 0 or an error. */
-int checkpoint_stall (checkpoint_t *self, uint64_t written);
+[[nodiscard]] int checkpoint_stall (checkpoint_t *self, uint64_t written);
 
 /*  Berkeley DB's yield function (vfs.h). It is called at each pause, also between two slices. */
-int checkpoint_pause (unsigned long seconds, unsigned long us);
+[[nodiscard]] int checkpoint_pause (unsigned long seconds, unsigned long us);
 
 #endif

@@ -41,14 +41,14 @@ typedef struct {
 
 bool control_file_exists (const char *folder);
 /*  Returns a descriptor, or -1 with errno: ENOENT if the folder has no control file. */
-int control_file_open (const char *folder);
+[[nodiscard]] int control_file_open (const char *folder);
 /*  Creates and syncs the file. Returns a descriptor, or -1 with errno. */
-int control_file_create (const char *folder);
+[[nodiscard]] int control_file_create (const char *folder);
 /*  Returns false if the content is short or invalid. */
 bool control_file_read (int file, control_file_t *flushed);
 /*  Works as control_file_read for the folder's file, which may be absent. */
 bool control_file_load (const char *folder, control_file_t *flushed);
 /*  Returns 0 or an errno. Not thread-safe. */
-int control_file_write (int file, control_file_t flushed);
+[[nodiscard]] int control_file_write (int file, control_file_t flushed);
 
 #endif

@@ -52,8 +52,8 @@ void log_ahead_resume (DB_ENV *env, const char *folder)
     char path[PATH_MAX];
     if (env->log_stat (env, &log, 0) != 0)
         return;
-    folder_path (folder, log_files_name (log->st_cur_file).text, path);
-    int file = open (path, O_WRONLY | O_CLOEXEC);
+    bool named = folder_path (folder, log_files_name (log->st_cur_file).text, path) == 0;
+    int file = named ? open (path, O_WRONLY | O_CLOEXEC) : -1;
     if (file >= 0) {
         (void) log_ahead_fill (file, path, (off_t) log->st_cur_offset);
         close (file);

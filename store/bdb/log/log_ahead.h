@@ -26,7 +26,7 @@ bool log_ahead_is_allowed (const char *path);
 
 /*  Writes zeros from the block behind `end` to the end of its stretch, if that is allowed. The log
  *  must end at `end`, and nobody may append meanwhile. Returns 0 or an errno. */
-int log_ahead_fill (int file, const char *path, off_t end);
+[[nodiscard]] int log_ahead_fill (int file, const char *path, off_t end);
 
 /*  Fills the current stretch after an open, which has cut the log at its end and flushed it. An
  *  error loses nothing then, and is ignored. */

@@ -140,8 +140,7 @@ int log_files_measure (DB_ENV *env, const char *folder, uint64_t *bytes, uint64_
     while (file-- > 1) {
         char path[PATH_MAX];
         struct stat status;
-        folder_path (folder, log_files_name (file).text, path);
-        if (stat (path, &status))
+        if (folder_path (folder, log_files_name (file).text, path) != 0 || stat (path, &status))
             break;
         *older += (uint64_t) status.st_size;
     }

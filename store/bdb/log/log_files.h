@@ -28,20 +28,21 @@ uint32_t log_files_last (const char *folder);
 /*  Removes all that lies behind `end`, and syncs the rest. After a power cut, valid records can
  *  follow a hole. If a new record ended exactly where one of those begins, the next recovery would
  *  replay it. The log must not be open. Returns 0 or an errno. */
-int log_files_settle (const char *folder, lsn_t end);
+[[nodiscard]] int log_files_settle (const char *folder, lsn_t end);
 
 /*  Starts the next file if the current one is nearly full. Call it after each flush, from a thread
  *  that may block. `before` and `position` are the ends of the previous flush and of this one, in
  *  the form of store_watermark. Returns 0 or an error. */
-int log_files_roll (DB_ENV *env, uint64_t before, uint64_t position);
+[[nodiscard]] int log_files_roll (DB_ENV *env, uint64_t before, uint64_t position);
 
 /*  The bytes of all log files, and of those before the current one. Returns 0 or an error. */
-int log_files_measure (DB_ENV *env, const char *folder, uint64_t *bytes, uint64_t *older);
+[[nodiscard]] int log_files_measure (DB_ENV *env, const char *folder, uint64_t *bytes,
+                                     uint64_t *older);
 
 /*  Removes the log files that recovery does not need. `gently` frees each in steps over a few
  *  hundred ms, because freed blocks keep a disk busy under the mount option `discard`. Berkeley
  *  DB's own removal ignores errors and needs the working directory, which may be gone. Returns 0 or
  *  an error. */
-int log_files_drop (DB_ENV *env, const char *folder, bool gently);
+[[nodiscard]] int log_files_drop (DB_ENV *env, const char *folder, bool gently);
 
 #endif

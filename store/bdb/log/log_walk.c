@@ -18,7 +18,8 @@ static const uint8_t s_pageless[] = {2, 10, 11, 14, 47};
 static FILE *s_open_log (const char *folder, lsn_t at)
 {
     char path[PATH_MAX];
-    folder_path (folder, log_files_name (at.file).text, path);
+    if (folder_path (folder, log_files_name (at.file).text, path) != 0)
+        return NULL;
     FILE *log = fopen (path, "re");
     if (log)
         fseek (log, (long) at.offset, SEEK_SET);

@@ -36,14 +36,14 @@ void watermark_init (watermark_t *self);
 void watermark_clear (watermark_t *self);
 
 /*  Records the durable end of the log after a flush. Returns 0 or an error. */
-int watermark_note (watermark_t *self);
+[[nodiscard]] int watermark_note (watermark_t *self);
 /*  Records the last checkpoint too, and syncs the control file. Only then may older logs be
  *  removed. Returns 0 or an error. */
-int watermark_note_checkpoint (watermark_t *self);
+[[nodiscard]] int watermark_note_checkpoint (watermark_t *self);
 
 /*  Logs a note if the position has risen since the last one. Only the thread that commits calls it.
  *  Returns 0 or an error. */
-int watermark_log (watermark_t *self);
+[[nodiscard]] int watermark_log (watermark_t *self);
 
 /*  Works as control_file_read, and raises `flushed->end` to the highest note in the log. */
 bool watermark_read (const char *folder, int control_file, control_file_t *flushed);

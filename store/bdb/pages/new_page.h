@@ -15,6 +15,7 @@
 #include <stdint.h>
 
 /*  Works as DB_MPOOLFILE->set_clear_len, but takes the size of a header for that of the page. */
-int new_page_set_clear_bytes (DB_MPOOLFILE *file, uint32_t bytes) __asm__ ("__memp_set_clear_len");
+[[nodiscard]] int new_page_set_clear_bytes (DB_MPOOLFILE *file,
+                                            uint32_t bytes) __asm__ ("__memp_set_clear_len");
 
 #endif

@@ -21,12 +21,12 @@
 /*  Syncs and drops the control file, and the log files behind its durable end. Records that only
  *  the cache had are then written again, because `periodic` and `none` have acknowledged them. The
  *  caller holds the folder's lock. */
-int page_cache_drop_log (const char *folder);
+[[nodiscard]] int page_cache_drop_log (const char *folder);
 
 /*  Syncs and drops the databases, unless the log shows that a checkpoint has synced all their
  *  pages. So a clean stop keeps the cache warm. It goes on after an error. With `read_only`, it
  *  changes no file, and leaves unplaced blocks as they are. */
-int page_cache_drop_databases (const char *folder, bool read_only);
+[[nodiscard]] int page_cache_drop_databases (const char *folder, bool read_only);
 
 /*  Returns true if these bytes have no place on the disk. If the first write-back of a block has
  *  failed, ext4 may fail its reads until the next mount, after which they give zeros. */
@@ -42,14 +42,15 @@ typedef struct {
 
 void page_cache_watch_init (page_cache_watch_t *self);
 /*  Watches the file that has the database's name now. */
-int page_cache_watch_open (page_cache_watch_t *self, const char *folder, store_database_t database);
+[[nodiscard]] int page_cache_watch_open (page_cache_watch_t *self, const char *folder,
+                                         store_database_t database);
 /*  Returns the store's first I/O error (io_error.h), which may be a write-back that has failed
  *  since the last check. It does not wait for the disk. */
-int page_cache_watch_check (page_cache_watch_t *self);
+[[nodiscard]] int page_cache_watch_check (page_cache_watch_t *self);
 /*  Starts the write-back of the pages that Berkeley DB has evicted, and does not wait for it. They
  *  would otherwise gather in the kernel, and reach the disk all at once with the next checkpoint.
  *  The caller has claimed the files (checkpoint.h), so that none is replaced meanwhile. */
-int page_cache_watch_write_out (const page_cache_watch_t *self);
+[[nodiscard]] int page_cache_watch_write_out (const page_cache_watch_t *self);
 void page_cache_watch_clear (page_cache_watch_t *self);
 
 #endif

@@ -14,10 +14,11 @@
 /*  `control_file` is a descriptor or -1; with one, the files `databases` must exist. Returns
  *  0, an errno or an error of Berkeley DB; `db_message` (LIMIT_SENTENCE_BYTES) describes damage for
  *  diagnosis.h. `end` is from environment_find_log_end. */
-int recovery_check_folder (const char *folder, int control_file, const char *const *databases,
-                           size_t count, lsn_t end, char *db_message);
+[[nodiscard]] int recovery_check_folder (const char *folder, int control_file,
+                                         const char *const *databases, size_t count, lsn_t end,
+                                         char *db_message);
 /*  Checks the meta page of one database, and returns as recovery_check_folder does. An absent or
  *  empty file passes. Berkeley DB may abort the process if it opens a damaged meta page. */
-int recovery_check_meta (const char *folder, const char *name, char *db_message);
+[[nodiscard]] int recovery_check_meta (const char *folder, const char *name, char *db_message);
 
 #endif

@@ -24,7 +24,7 @@ void leaf_index_destroy (leaf_index_t **self_p);
 /*  Works as the cursor's get with DB_SET, and leaves the cursor on the key. `entry` has
  *  DB_DBT_USERMEM, and may have DB_DBT_PARTIAL from offset 0. The cursor must not be on a deleted
  *  entry. With `self` NULL, this is that get. */
-int leaf_index_get (leaf_index_t *self, DBC *cursor, DBT *key, DBT *entry);
+[[nodiscard]] int leaf_index_get (leaf_index_t *self, DBC *cursor, DBT *key, DBT *entry);
 
 /*  Returns true if the loaded library keeps a cursor's position where this module writes it. */
 bool leaf_index_fits_library (void);

@@ -21,8 +21,8 @@ typedef struct {
     DB *db;
 } read_probe_t;
 
-int read_probe_key (const read_probe_t *self, bytes_t key, size_t put_bytes);
-int read_probe_scan (const read_probe_t *self, bytes_t first, bytes_t end, size_t prefix,
-                     store_visit_fn *visit, void *argument);
+[[nodiscard]] int read_probe_key (const read_probe_t *self, bytes_t key, size_t put_bytes);
+[[nodiscard]] int read_probe_scan (const read_probe_t *self, bytes_t first, bytes_t end,
+                                   size_t prefix, store_visit_fn *visit, void *argument);
 
 #endif

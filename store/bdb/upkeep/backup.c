@@ -154,7 +154,8 @@ static int s_refuse_damaged (struct backup *self, size_t database)
 static int s_open (struct backup *self, const char *name)
 {
     char path[PATH_MAX];
-    folder_path (self->target.path, name, path);
+    if (folder_path (self->target.path, name, path) != 0)
+        return s_fail (self, name, errno);
     self->file = open (path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, FILE_MODE);
     if (self->file < 0)
         return s_fail (self, name, errno);
@@ -398,8 +399,9 @@ static void s_check_room (struct backup *self)
     for (size_t i = 0; i < source->count; i++) {
         char path[PATH_MAX];
         struct stat status;
-        folder_path (source->folder, source->databases[i], path);
-        need += stat (path, &status) == 0 ? (uint64_t) status.st_size : 0;
+        if (folder_path (source->folder, source->databases[i], path) == 0 &&
+            stat (path, &status) == 0)
+            need += (uint64_t) status.st_size;
     }
     if (free_bytes >= need)
         return;
@@ -448,11 +450,10 @@ static void s_undo (struct backup *self, bool made)
 {
     char path[PATH_MAX];
     for (size_t i = 0; i < self->count; i++) {
-        folder_path (self->target.path, self->names[i], path);
-        (void) unlink (path);
+        if (folder_path (self->target.path, self->names[i], path) == 0)
+            (void) unlink (path);
     }
-    folder_path (self->target.path, CONTROL_FILE_NAME, path);
-    if (self->count > 0)
+    if (self->count > 0 && folder_path (self->target.path, CONTROL_FILE_NAME, path) == 0)
         (void) unlink (path);
     if (made && folder_pin_check (&self->target, NULL) == FOLDER_IN_PLACE)
         (void) rmdir (self->folder);

@@ -23,8 +23,8 @@ typedef struct {
 } backup_source_t;
 
 /*  As store_backup. */
-status_t backup_make (const backup_source_t *source, const char *folder, uint64_t *bytes,
-                      char *why);
+[[nodiscard]] status_t backup_make (const backup_source_t *source, const char *folder,
+                                    uint64_t *bytes, char *why);
 
 /*  The end of the log at the backup, in the form of store_watermark; 0 if the folder is no backup.
  *  `forget` removes that record, because a node starts to use the folder. */

@@ -25,7 +25,7 @@ typedef struct {
 
 /*  Runs the next slice of `job`. Creates `*self_p` at the first one, and destroys it after the
  *  last. Returns 0 or an error of the store. */
-int scrub_slice (scrub_t **self_p, const scrub_source_t *source, store_scrub_t *job);
+[[nodiscard]] int scrub_slice (scrub_t **self_p, const scrub_source_t *source, store_scrub_t *job);
 /*  Discards the running read, because its file may have been replaced. `self` may be NULL. */
 void scrub_discard_read (scrub_t *self);
 void scrub_destroy (scrub_t **self_p);

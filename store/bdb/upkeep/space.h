@@ -34,6 +34,6 @@ void space_note_growth (space_t *self);
 uint64_t space_left (const space_t *self, uint64_t reserve);
 
 /*  store_spare. Returns 0 or an error. */
-int space_spare (space_t *self, uint64_t reserve, uint64_t *bytes);
+[[nodiscard]] int space_spare (space_t *self, uint64_t reserve, uint64_t *bytes);
 
 #endif

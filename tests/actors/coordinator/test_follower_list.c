@@ -67,7 +67,7 @@ static bool s_note_gateway (follower_list_t *list, const char *address, uint64_t
     GIVE (gateway_status, &report, user, 99);
     buffer_t encoded;
     buffer_init (&encoded, LIMIT_GATEWAY_REPORT_BYTES);
-    codec_encode (&gateway_status_schema, &report, &encoded);
+    cr_assert_eq (codec_encode (&gateway_status_schema, &report, &encoded), 0);
     bool noted = follower_list_note_gateway (list, buffer_view (&encoded), 7, now_us);
     buffer_clear (&encoded);
     return noted;

@@ -506,7 +506,7 @@ Test (get, equal_contexts_with_other_siblings_are_mended)
     rig_open (&rig, 2, 2, 2);
     bytes_t whole = s_state (BOTH, 2, "v");
     object_t object;
-    object_decode (whole, &object);
+    cr_assert_eq (object_decode (whole, &object), 0);
     object.siblings.count = 1;
     bytes_t less = object_encode (&object);
     object.siblings.count = 2;

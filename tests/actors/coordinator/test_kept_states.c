@@ -123,7 +123,7 @@ Test (kept_states, a_busy_keys_index_serves_during_a_vote_and_follows_a_write)
 {
     bytes_t old = s_state (MILK, ACTOR), new = s_state (TEA, ACTOR + 1);
     object_t object;
-    object_decode (old, &object);
+    cr_assert_eq (object_decode (old, &object), 0);
     object.promise_us = object.promise_id = 1;
     bytes_t promised = object_encode (&object);
     rig_t rig;

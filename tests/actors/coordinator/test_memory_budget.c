@@ -162,7 +162,7 @@ Test (memory_budget, a_crowded_client_is_refused)
     request_t request = rig_about ("get");
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
-    codec_encode (&request_schema, &request, &buffer);
+    cr_assert_eq (codec_encode (&request_schema, &request, &buffer), 0);
     drive_step (&rig.drive, (event_t){.kind = EVENT_REQUEST,
                                       .client = bytes_text (CLIENT),
                                       .has_unread_replies = true,
@@ -181,7 +181,7 @@ Test (memory_budget, who_has_much_in_progress_leaves_room_for_others)
     GIVE (request, &request, value, bytes_view (value, MB));
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
-    codec_encode (&request_schema, &request, &buffer);
+    cr_assert_eq (codec_encode (&request_schema, &request, &buffer), 0);
     uint32_t asked = 0;
     do
         drive_step (&rig.drive, (event_t){.kind = EVENT_REQUEST,

@@ -118,8 +118,9 @@ static dot_t s_first_share (rig_t *rig, uint64_t ballot_us)
 {
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
-    codec_encode (&changes_schema, &(changes_t){.edits = {&(edit_t){.kind = EDIT_ADD}, 1}},
-                  &buffer);
+    cr_assert_eq (codec_encode (&changes_schema,
+                                &(changes_t){.edits = {&(edit_t){.kind = EDIT_ADD}, 1}}, &buffer),
+                  0);
     message_t *dry = message_new (MESSAGE_dry_mint);
     dry->dry_mint = (dry_mint_t){.ballot_us = ballot_us,
                                  .mint = {.several = true,

@@ -107,7 +107,7 @@ static int s_confirm (rig_t *rig, const purge_entry_t *entry)
 {
     bool done;
     rig_purge_step (rig, PURGE_CONFIRM, entry);
-    store_checkpoint (rig->store, false, &done);
+    (void) store_checkpoint (rig->store, false, &done);
     return rig_purge_step (rig, PURGE_CONFIRM, entry);
 }
 

@@ -333,7 +333,7 @@ Test (discard, it_may_come_before_all_is_counted)
     rig_t rig;
     s_open (&rig, LEFT_COUNT);
     drive_close (&rig.drive);
-    store_put (rig.store, STORE_MEMBERS, bytes_text ("voids"), bytes_text ("the summary"));
+    (void) store_put (rig.store, STORE_MEMBERS, bytes_text ("voids"), bytes_text ("the summary"));
     drive_open (&rig.drive, &replica_role, &rig.settings, rig.store, 3);
     s_ring (&rig);
     cr_assert_not (((const replica_t *) rig.drive.core)->records.counted);

@@ -109,7 +109,7 @@ Test (hint_writes, states_for_another_slot_are_kept_apart)
     cr_assert_eq (stats.hints_stored, 2);
     rig.drive.wall_ms += 90000;
     cr_assert_eq (s_store_stats (&rig).hint_oldest, 90);
-    store_flush (rig.store);
+    (void) store_flush (rig.store);
     memory_store_kill (rig.store);
     drive_close (&rig.drive);
     rig_restart (&rig, 2);

@@ -499,7 +499,7 @@ Test (repair_source, a_store_that_fails_halts_and_shows_nothing)
         rig_open (&rig, DURABILITY_BATCH);
         bytes_t state = s_store (&rig, KEY, 5, bytes_text ("milk"));
         memory_store_fail_flush (rig.store);
-        store_flush (rig.store);
+        (void) store_flush (rig.store);
         const uint32_t leaf = 0;
         const uint64_t hash = hash_bytes (bytes_text (KEY));
         const slot_id_t id = {0};

@@ -568,9 +568,10 @@ Test (replica, the_census_is_not_forgotten_between_messages)
         uint8_t data[RECORD_KEY_BYTES];
         buffer_t buffer;
         buffer_init (&buffer, SIZE_MAX);
-        record_encode (&record, &buffer);
-        store_put (rig.store, STORE_DATA, record_key (data, place.partition, place.hash, place.key),
-                   buffer_view (&buffer));
+        cr_assert_eq (record_encode (&record, &buffer), 0);
+        (void) store_put (rig.store, STORE_DATA,
+                          record_key (data, place.partition, place.hash, place.key),
+                          buffer_view (&buffer));
         buffer_clear (&buffer);
     }
     drive_open (&rig.drive, &replica_role, &rig.settings, rig.store, 1);

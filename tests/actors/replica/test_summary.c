@@ -102,7 +102,7 @@ static bool s_weigh (void *argument, bytes_t key, bytes_t value)
 static size_t s_bytes (void)
 {
     size_t bytes = 0;
-    store_scan (s_store, STORE_MEMBERS, (bytes_t){0}, (bytes_t){0}, 0, s_weigh, &bytes);
+    (void) store_scan (s_store, STORE_MEMBERS, (bytes_t){0}, (bytes_t){0}, 0, s_weigh, &bytes);
     return bytes;
 }
 
@@ -153,8 +153,8 @@ Test (summary, long_batches_have_short_rows_that_a_kill_takes_back_together)
         s_assert_right ();
         s_start ();
         unsigned overflows = 0;
-        store_scan (s_store, STORE_MEMBERS, (bytes_t){0}, (bytes_t){0}, 0, s_count_overflows,
-                    &overflows);
+        (void) store_scan (s_store, STORE_MEMBERS, (bytes_t){0}, (bytes_t){0}, 0, s_count_overflows,
+                           &overflows);
         cr_assert_leq (overflows, 2, "only the rows of two rounds");
         cr_assert_lt (s_bytes (), 60000);
     }
@@ -202,11 +202,11 @@ Test (summary, the_check_corrects_it)
 Test (summary, is_void_once_another_release_has_written_a_member)
 {
     s_begin (4);
-    store_put (s_store, STORE_MEMBERS, bytes_text ("member"), bytes_text ("this release"));
+    (void) store_put (s_store, STORE_MEMBERS, bytes_text ("member"), bytes_text ("this release"));
     cr_assert_eq (summary_follow_members (&s_summary), STORE_OK);
     s_assert_right ();
     s_stop ();
-    store_put (s_store, STORE_MEMBERS, bytes_text ("member"), bytes_text ("another"));
+    (void) store_put (s_store, STORE_MEMBERS, bytes_text ("member"), bytes_text ("another"));
     s_start ();
     cr_assert (!s_records.counted && s_records.keys == 0);
     s_settle ();

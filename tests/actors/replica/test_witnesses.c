@@ -90,7 +90,8 @@ static void s_remove (rig_t *rig, bytes_t field, edit_t *edits, size_t count)
     if (mint->several) {
         buffer_t buffer;
         buffer_init (&buffer, SIZE_MAX);
-        codec_encode (&changes_schema, &(changes_t){.edits = {edits, count}}, &buffer);
+        cr_assert_eq (
+            codec_encode (&changes_schema, &(changes_t){.edits = {edits, count}}, &buffer), 0);
         bytes_clear (&mint->value);
         mint->value = buffer_take (&buffer);
         mint->put_id = context_dot_as_id ((dot_t){1, rig->request});
@@ -220,7 +221,7 @@ static void s_change (rig_t *rig, bytes_t put_id, changes_t changes, bool reads,
     mint_t *mint = &message->mint;
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
-    codec_encode (&changes_schema, &changes, &buffer);
+    cr_assert_eq (codec_encode (&changes_schema, &changes, &buffer), 0);
     bytes_clear (&mint->value);
     mint->value = buffer_take (&buffer);
     mint->several = true;

@@ -49,7 +49,7 @@ Test (writes, changes_that_delete_nothing_leave_no_record)
     edit_t edit = {.kind = EDIT_DELETE, .field = bytes_text ("milk")};
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
-    codec_encode (&changes_schema, &(changes_t){.edits = {&edit, 1}}, &buffer);
+    cr_assert_eq (codec_encode (&changes_schema, &(changes_t){.edits = {&edit, 1}}, &buffer), 0);
     message_t *removal = rig_mint (&rig, "", &NOTHING);
     bytes_clear (&removal->mint.value);
     bytes_clear (&removal->mint.put_id);
@@ -280,8 +280,9 @@ Test (writes, a_dry_mint_refuses_repeated_edits_hidden_increments_and_hints)
         edit_t edits[] = {{.kind = kind}, {.kind = kind}};
         buffer_t buffer;
         buffer_init (&buffer, SIZE_MAX);
-        codec_encode (&changes_schema, &(changes_t){.edits = {edits, i == REPEATED ? 2 : 1}},
-                      &buffer);
+        cr_assert_eq (codec_encode (&changes_schema,
+                                    &(changes_t){.edits = {edits, i == REPEATED ? 2 : 1}}, &buffer),
+                      0);
         message_t *dry = message_new (MESSAGE_dry_mint);
         dry->dry_mint.mint = (mint_t){.several = true,
                                       .add = i == INCREMENT,

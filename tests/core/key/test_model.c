@@ -113,7 +113,7 @@ static void s_remember (world_t *world, const context_t *context, events_t seen)
 {
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
-    codec_encode (&context_schema, context, &buffer);
+    cr_assert_eq (codec_encode (&context_schema, context, &buffer), 0);
     if (world->client_count == CLIENTS) {
         size_t gone = rng_below (&world->rng, CLIENTS);
         bytes_clear (&world->clients[gone].context);

@@ -597,3 +597,14 @@ Test (object, what_fits_has_a_context_that_clients_can_carry)
     bytes_clear (&blob);
     free (dots);
 }
+
+Test (object, a_malformed_state_is_empty_for_a_caller_that_asks_for_that)
+{
+    bytes_t state = object_encode (&(object_t){.promise_us = 7});
+    object_t object;
+    object_decode_or_empty (state, &object);
+    cr_assert_eq (object.promise_us, 7);
+    object_decode_or_empty (bytes_view (state.data, state.size - 1), &object);
+    cr_assert (codec_equal (&object_schema, &object, &(object_t){0}));
+    bytes_clear (&state);
+}

@@ -127,7 +127,7 @@ Test (object_codec, judges_each_truncation_and_changed_byte_as_the_generic_codec
         object_t object = s_object (&rng, 2, 8);
         buffer_t state;
         buffer_init (&state, SIZE_MAX);
-        object_codec_encode (&object, (bytes_t){0}, &state);
+        (void) object_codec_encode (&object, (bytes_t){0}, &state);
         for (size_t at = 0; at < state.size; at++, tried++) {
             bool alike = s_decodes_alike (state.data, at);
             for (unsigned step = 0; step <= UINT8_MAX; step++) {

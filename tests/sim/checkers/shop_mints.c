@@ -37,7 +37,7 @@ static shop_mints_t *s_self (const sim_t *sim)
 static bool s_has_expired (bytes_t state, uint64_t time_ms)
 {
     object_t object;
-    object_decode (state, &object);
+    object_decode_or_empty (state, &object);
     const sibling_t *expiry = key_expiry_find (&object);
     bool expired = expiry != NULL && key_expiry_read (expiry) <= time_ms;
     object_clear (&object);
@@ -49,7 +49,7 @@ static size_t s_versions (bytes_t state, uint8_t field)
 {
     object_t object;
     size_t count = 0;
-    object_decode (state, &object);
+    object_decode_or_empty (state, &object);
     for (size_t i = 0; i < object.siblings.count; i++) {
         const sibling_t *one = &object.siblings.items[i];
         count += !(one->flags & (SIBLING_DELETED | SIBLING_DAMAGED)) &&
@@ -71,7 +71,7 @@ static size_t s_unseen (const sim_t *sim, const node_t *node, const mint_t *mint
         return 0;
     bytes_t all = inventory_merge (sim, names_key_number (sim, mint->key), 1u << node->index);
     bytes_t more = object_merge_states (all, mint->found); /* What that removes, others have. */
-    object_decode (more.size > 0 ? more : all, &object);
+    object_decode_or_empty (more.size > 0 ? more : all, &object);
     key_expiry_collect (&object, &expiries);
     for (size_t i = 0; i < object.siblings.count; i++) {
         const sibling_t *one = &object.siblings.items[i];
@@ -189,7 +189,7 @@ static void s_check_counts (sim_t *sim, uint32_t key)
 {
     bytes_t all = inventory_merge (sim, key, INVENTORY_ALL);
     object_t object;
-    object_decode (all, &object);
+    object_decode_or_empty (all, &object);
     for (uint8_t field = 0; field < NAMES_FIELDS; field++) {
         int64_t count;
         counter_share_sum (&object, names_field (field), &count);
@@ -205,7 +205,7 @@ static uint32_t s_outdated (const sim_t *sim, uint32_t number, const mint_t *min
     bytes_t all = inventory_merge (sim, number, INVENTORY_ALL);
     object_t object;
     uint32_t writes = 0;
-    object_decode (all, &object);
+    object_decode_or_empty (all, &object);
     for (uint32_t i = 0; i < shop_history_key (sim, number)->count; i++)
         writes |= (uint32_t) (shop_history_key (sim, number)->writes[i].acked_us > 0) << i;
     for (size_t i = 0; i < object.siblings.count; i++)
@@ -249,7 +249,7 @@ static bool s_keeps_expiry (const shop_key_t *key, const shop_write_t *write, co
 static bool s_missed_expiry (bytes_t state, const mint_t *mint, uint64_t wall_ms)
 {
     object_t object;
-    object_decode (state, &object);
+    object_decode_or_empty (state, &object);
     const sibling_t *expiry = key_expiry_find (&object);
     bool missed = expiry != NULL &&
                   (key_expiry_read (expiry) <= wall_ms || key_expiry_read (expiry) == SHOP_NEVER) &&
@@ -266,7 +266,7 @@ static void s_check_endless (sim_t *sim, uint32_t number)
     object_t object;
     key_expiries_t expiries;
     bool persists = false;
-    object_decode (all, &object);
+    object_decode_or_empty (all, &object);
     key_expiry_collect (&object, &expiries);
     for (size_t i = 0; i < expiries.count; i++)
         persists |= key_expiry_read (expiries.items[i]) == SHOP_NEVER;
@@ -310,7 +310,7 @@ static void s_minted (sim_t *sim, const node_t *node, const mint_t *mint, shop_h
     shop_key_t *key = shop_history_key (sim, names_key_number (sim, mint->key));
     changes_t changes = {0};
     if (mint->several)
-        codec_decode (&changes_schema, mint->value, &changes, NULL);
+        codec_decode_or_empty (&changes_schema, mint->value, &changes);
     shop_write_t *write = s_find (key, mint, &changes);
     if (write != NULL)
         s_note_ends (sim, write, mint, &changes);

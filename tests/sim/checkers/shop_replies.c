@@ -383,7 +383,8 @@ static uint32_t s_past (const shop_key_t *key, const call_t *attempt, bytes_t bl
     context_t context = {0};
     seen_times_t seen = {0};
     uint32_t past = 0;
-    context_open (blob, hash_bytes (names_key (attempt->key, text, sizeof text)), &context, &seen);
+    context_open_or_empty (blob, hash_bytes (names_key (attempt->key, text, sizeof text)), &context,
+                           &seen);
     context_clear (&context);
     for (unsigned i = 0; seen.is_void && i < key->count; i++)
         past |= (uint32_t) shop_history_precedes (&key->writes[i], attempt->sent_us) << i;

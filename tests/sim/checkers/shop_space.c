@@ -171,7 +171,8 @@ static void s_at_rest (sim_t *sim)
             if (!node->up || !membership_has (node))
                 continue;
             search.records = &((const replica_t *) node->actors[ROLE_REPLICA].core)->records;
-            store_scan (node->store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_look, &search);
+            (void) store_scan (node->store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_look,
+                               &search);
         }
         if (search.what == NULL ||
             exemptions_apply (sim, EXEMPT_DAMAGED_RECORD, inventory_damaged_header (sim)))

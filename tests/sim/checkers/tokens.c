@@ -73,7 +73,7 @@ static void s_acknowledged (sim_t *sim, const admin_reply_t *reply)
 {
     token_change_t *change = &tokens_of (sim)->changes[reply->request];
     user_reply_t said;
-    codec_decode (&user_reply_schema, reply->users, &said, NULL);
+    codec_decode_or_empty (&user_reply_schema, reply->users, &said);
     change->acked_us = sim->now_us;
     change->nodes = (1u << sim->plan.nodes_count) - 1;
     for (size_t node = 0; node < sim->plan.nodes_count; node++)

@@ -63,7 +63,7 @@ static void s_surveyed (order_t *order)
     cluster_facts_t *facts = &self->service.cluster;
     ring_reply_t ring = {0};
     if (order->call.status == CW_OK)
-        codec_decode (&ring_reply_schema, order->reply, &ring, NULL);
+        codec_decode_or_empty (&ring_reply_schema, order->reply, &ring);
     self->survey_ms = clock_now_ms () + (ring.partitions > 0 ? SURVEY_MS : SURVEY_AGAIN_MS);
     if (ring.partitions > 0)
         *facts = (cluster_facts_t){.value_bytes = self->gateway->value_bytes,

@@ -298,7 +298,7 @@ static void s_add_nothing (play_t *self)
     request_t request = s_of_field (self, (request_t){0});
     add_reply_t added = {0};
     GIVE (request, &request, amount, 0);
-    codec_decode (&add_reply_schema, s_ask (self, OP_ADD, request)->frame, &added, NULL);
+    codec_decode_or_empty (&add_reply_schema, s_ask (self, OP_ADD, request)->frame, &added);
     GIVE (request, &request, ticket, bytes_lend (added.ticket));
     s_compare (self, "the count", s_ask (self, OP_ADD, request)->reply.count,
                self->key->fields[self->field].count);
@@ -324,7 +324,7 @@ static void s_write (play_t *self)
     GIVE (change, &changes[0], value, bytes_text (self->text));
     GIVE (request, &request, changes, ((change_list_t){changes, 1u + adds}));
     write_reply_t written = {0};
-    codec_decode (&write_reply_schema, s_ask (self, OP_WRITE, request)->frame, &written, NULL);
+    codec_decode_or_empty (&write_reply_schema, s_ask (self, OP_WRITE, request)->frame, &written);
     if (adds)
         s_compare (self, "the count", written.counts.count > 0 ? written.counts.items[0].count : 0,
                    plain_key_add (self->key, counted, changes[1].amount, false));
@@ -355,7 +355,7 @@ static void s_list (play_t *self)
     request_t request = {0};
     keys_reply_t page = {0};
     GIVE (request, &request, partition, 0);
-    codec_decode (&keys_reply_schema, s_ask (self, OP_KEYS, request)->frame, &page, NULL);
+    codec_decode_or_empty (&keys_reply_schema, s_ask (self, OP_KEYS, request)->frame, &page);
     for (uint32_t key = 0; key < ALL_KEYS_COUNT; key++) {
         int64_t listed = 0;
         bytes_t name = names_burst (key, self->name, sizeof self->name);

@@ -40,7 +40,8 @@ static left_t s_left (const sim_t *sim)
 {
     left_t left = {0};
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        store_scan (sim->nodes[i].store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_count, &left);
+        (void) store_scan (sim->nodes[i].store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_count,
+                           &left);
     return left;
 }
 

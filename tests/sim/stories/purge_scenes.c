@@ -206,7 +206,7 @@ static void s_play_lost_log (sim_t *sim)
     node_t *owner = scene_owner (sim, 2);
     const get_reply_t *put = scene_ask (sim, scene_owner (sim, 0), OP_PUT, scene_value ("old"));
     scene_pass (sim, 2);
-    store_flush (owner->store);
+    (void) store_flush (owner->store);
     owner->hung_until_us = UINT64_MAX / 2;
     s_delete (sim, put);
     scene_pass (sim, PURGE_S);

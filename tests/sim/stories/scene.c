@@ -122,7 +122,7 @@ static void s_answer (sim_t *sim, bytes_t connection, bytes_t frame)
     }
     call->status = replies_status (frame);
     call->frame = bytes_copy (frame.data, frame.size);
-    codec_decode (&get_reply_schema, call->frame, &call->reply, NULL);
+    codec_decode_or_empty (&get_reply_schema, call->frame, &call->reply);
     trace_bytes (&sim->trace, sim->now_us, frame, "scene: call %zu is %s", number,
                  status_name (call->status));
 }
@@ -444,7 +444,7 @@ bool scene_is_proposal (const message_t *message)
     object_t object;
     if (message->type != MESSAGE_replicate || !message->replicate.vote)
         return false;
-    object_decode (message->replicate.state, &object);
+    object_decode_or_empty (message->replicate.state, &object);
     bool is = object.proposal.size > 0;
     object_clear (&object);
     return is;

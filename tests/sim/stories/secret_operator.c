@@ -53,7 +53,7 @@ static bool s_ask (sim_t *sim, size_t node, size_t size, const char *action)
     if (action)
         GIVE_ADMIN (&request, action, bytes_text (action));
     buffer_init (&buffer, SIZE_MAX);
-    codec_encode (&request_schema, &request, &buffer);
+    (void) codec_encode (&request_schema, &request, &buffer);
     letter_t *letter = letter_new (ROLE_COORDINATOR);
     letter->client = bytes_copy (connection, size);
     letter->frame = buffer_take (&buffer);

@@ -51,7 +51,7 @@ static void s_ask (sim_t *sim, node_t *node, const char *action, unsigned user)
     if (strcmp (action, "add") == 0)
         GIVE_ADMIN (&request, role, bytes_text ("write"));
     buffer_init (&buffer, SIZE_MAX);
-    codec_encode (&request_schema, &request, &buffer);
+    (void) codec_encode (&request_schema, &request, &buffer);
     message_t *message = message_new (MESSAGE_admin);
     message->admin = (admin_t){
         .request = self->count, .op = OP_USER, .patience_ms = 1000, .frame = buffer_take (&buffer)};

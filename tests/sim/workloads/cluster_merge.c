@@ -44,8 +44,8 @@ static bool s_begin (sim_t *sim, operator_command_t *command)
         if (rng_below (&sim->operator.rng, 2))
             s_write (sim, &holdings, key);
     records_clear (&holdings);
-    store_commit (node->store);
-    store_flush (node->store);
+    (void) store_commit (node->store);
+    (void) store_flush (node->store);
     return true;
 }
 

@@ -25,7 +25,7 @@ letter_t *side_requests_letter (const request_t *request, uint64_t number, size_
     bytes_write_number (connection, number, bytes);
     buffer_t buffer;
     buffer_init (&buffer, LIMIT_PEER_FRAME_BYTES);
-    codec_encode (&request_schema, request, &buffer);
+    (void) codec_encode (&request_schema, request, &buffer);
     letter_t *letter = letter_new (ROLE_COORDINATOR);
     letter->client = bytes_copy (connection, bytes);
     letter->frame = buffer_take (&buffer);

@@ -85,8 +85,8 @@ static json_t *s_json_fields (const field_values_list_t *list)
 json_t *siblings_body_json (const cw_result_t *result)
 {
     get_reply_t got; /* the client has decoded the same bytes before */
-    codec_decode (&get_reply_schema, bytes_view (result->reply.data, result->reply.size), &got,
-                  NULL);
+    codec_decode_or_empty (&get_reply_schema, bytes_view (result->reply.data, result->reply.size),
+                           &got);
     json_t *json = json_pack ("{s:o}", "values", s_json_values (&got.values));
     if (HAS (get_reply, &got, times))
         json_object_set_new (json, "times", s_json_times (&got.times));

@@ -29,7 +29,7 @@ static seen_verdict_t s_judge (const seen_case_t *row)
     GIVE (get_reply, &got, object, object_encode (&state));
     buffer_t frame;
     buffer_init (&frame, 1024);
-    codec_encode (&get_reply_schema, &got, &frame);
+    cr_assert_eq (codec_encode (&get_reply_schema, &got, &frame), 0);
     bytes_t context = context_seal (row->seen ? &reply : &unseen, hash_bytes (bytes_text ("k")),
                                     (seen_times_t){0});
     cw_call_t call = {.key = {"k", 1},

@@ -94,7 +94,7 @@ static void s_on_reply (order_t *order)
     job_queue_t *queue = ((step_t *) order)->queue;
     turn_reply_t reply = {0};
     if (order->call.status == CW_OK)
-        codec_decode (&turn_reply_schema, order->reply, &reply, NULL);
+        codec_decode_or_empty (&turn_reply_schema, order->reply, &reply);
     if (reply.waited)
         s_note_rival (queue);
     if (queue->turn.defeats == 0) /* After a defeat, the keeper holds other writes back. */
