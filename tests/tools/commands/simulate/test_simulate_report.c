@@ -5,7 +5,8 @@
 Test (simulate_report, one_error_or_loss_is_not_good)
 {
     static sim_t sim;
-    static trial_t trial = {.sim = &sim};
+    static users_t users;
+    static trial_t trial = {.sim = &sim, .users = &users};
     static const struct {
         status_t status;
         bool good;
@@ -15,7 +16,7 @@ Test (simulate_report, one_error_or_loss_is_not_good)
                  {STATUS_TIMEOUT, false}};
     EACH_ROW (row, cases)
         for (unsigned i = 0; i < 2 * PHASE_COUNT; i++) {
-            experience_t *experience = &(i % 2 ? trial.users.reads : trial.users.writes)[i / 2];
+            experience_t *experience = &(i % 2 ? users.reads : users.writes)[i / 2];
             experience->outcomes[row->status] = 1;
             cr_expect_eq (simulate_report_is_good (&trial), row->good, "%s in phase %u",
                           status_name (row->status), i / 2);
