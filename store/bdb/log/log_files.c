@@ -27,8 +27,9 @@ constexpr uint64_t ROLL_BYTES_MAX = 2048 * 1024;
 /* A flush that took less found an idle disk. */
 constexpr uint64_t IDLE_US = 5'000;
 
-/* The size of a padding record, which recovery skips; Berkeley DB allows 2047. */
-constexpr uint64_t NOTE_BYTES = 2'000;
+/* The size of a padding record, which recovery skips; Berkeley DB allows 2047. It is an int because
+ * it is the width in a format of log_printf, which the compiler does not check. */
+constexpr int NOTE_BYTES = 2'000;
 
 constexpr int64_t PIECE_BYTES = 1024 * 1024;
 constexpr int64_t PIECE_PAUSE_NS = 5'000'000;
