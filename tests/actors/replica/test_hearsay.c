@@ -118,6 +118,24 @@ Test (hearsay, a_value_that_the_client_has_read_or_written_goes)
     rig_close (&rig);
 }
 
+Test (hearsay, a_retry_whose_value_was_replaced_still_lets_its_client_replace_that_value)
+{
+    const bytes_t put_id = bytes_text ("0123456789abcdef");
+    sibling_t eggs = {.dot = EGGS};
+    sibling_t lagging[] = {{.dot = MILK}, {.dot = {PHONE, 7}, .put_id = put_id}};
+    dot_t last = EGGS;
+    const object_t home = {.context.vv = {&last, 1}, .siblings = {&eggs, 1}};
+    const object_t other_home = {.context.vv = {&lagging[1].dot, 1}, .siblings = {lagging, 2}};
+    const context_t reply = {.vv = {&last, 1}, .ex = {&last, 1}};
+    bytes_t list = hearsay_after (&(mint_t){.put_id = put_id}, true, &home, &home, &reply);
+    context_t spared = {0};
+    cr_assert (hearsay_spare (list, &reply, &other_home, &spared));
+    cr_assert (!context_covers (&spared, MILK), "the client has never seen the milk");
+    cr_assert (context_covers (&spared, lagging[1].dot), "the client has put this value");
+    context_clear (&spared);
+    bytes_clear (&list);
+}
+
 Test (hearsay, the_expiry_time_and_the_increments_stay_with_the_value)
 {
     rig_t rig;
