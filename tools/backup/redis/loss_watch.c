@@ -46,8 +46,8 @@ bool loss_watch_open (loss_watch_t *self, redis_move_t *move, bool deletes)
                                 "TRACKING, so the import cannot notice a flush";
     if (deletes)
         return redis_move_fail (move, true,
-                                print_format ("%s; allow one of them, or import without --live "
-                                              "and --replace",
+                                print_format ("%s; allow one of them, or import with neither "
+                                              "--live nor --replace",
                                               blind));
     command_say ("warning: %s", blind);
     self->off = true;
