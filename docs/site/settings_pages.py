@@ -22,7 +22,7 @@ class Setting(NamedTuple):
 def size(count: int, units: tuple[str, ...] = ("", "KB", "MB", "GB")) -> str:
     """Bytes in the largest of `units` that gives a whole number."""
     power = max(power for power in range(len(units)) if count % 1024**power == 0)
-    return f"{count // 1024**power}{units[power]}"
+    return "1 byte" if count == 1 else f"{count // 1024**power}{units[power]}"
 
 
 def read_settings() -> dict[str, Setting]:
