@@ -27,7 +27,7 @@ criterion_libraries = libfailure_limit.a $(CRITERION_LIBS)
 LDADD = libclient.a $(node_libraries) $(SODIUM_LIBS) $(JANSSON_LIBS) $(criterion_libraries)
 # Links a library that is preloaded under a program which was not instrumented, in whatever build:
 # so neither libtool nor our flags.
-preloaded = $(AM_V_CCLD)$(CC) $(DIALECT) -D_GNU_SOURCE -O1 -g $(WARNINGS) -shared -fPIC -o $@
+preloaded = $(AM_V_CCLD)$(CC) $(DIALECT) -I$(top_srcdir) -D_GNU_SOURCE -O1 -g $(WARNINGS) -shared -fPIC -o $@
 
 TESTS = $(unit_tests) %D%/core/symbols.sh %D%/runner/test_count.sh %D%/runner/test_short.sh %D%/sim/exemptions.sh
 TEST_EXTENSIONS = .sh
