@@ -345,7 +345,7 @@ Test (claim, who_leaves_moves_little_more_than_it_held)
         s_expect_sound (&cluster, 5);
         cr_assert_eq (s_held (&cluster, gone), 0);
         cr_assert_leq (10 * moved, 14 * held, "%zu moved for %u", moved, held);
-        for (int state = MEMBER_LEFT; state <= MEMBER_REMOVED; state++) {
+        for (member_state_t state = MEMBER_LEFT; state <= MEMBER_REMOVED; state++) {
             cluster.items[gone].state = state; /* the exact state does not matter */
             cluster.items[gone].left = state == MEMBER_LEFT ? 7 : 0; /* unknown: the last */
             uint64_t *leaving = s_claim_again (&cluster);

@@ -102,7 +102,7 @@ static void s_print_frame (message_type_t type)
     message_t *message = message_new (type);
     uint64_t count = 0;
     s_fill (message_schema (type), message_record (message), &count);
-    message->from = (address_t){.node = 300, .role = (role_id_t) (type % ROLE_SYNCER)};
+    message->from = (address_t){.node = 300, .role = (role_id_t) ((unsigned) type % ROLE_SYNCER)};
     message->origin = (origin_t){.cluster = 7, .nonce = 70000, .clock_ms = 5000000000};
     buffer_t frame;
     buffer_init (&frame, LINE_BYTES);

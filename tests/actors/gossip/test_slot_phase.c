@@ -148,7 +148,7 @@ Test (slot_phase, nobody_else_makes_our_slots_ready)
     rig_cluster (&mesh, 3, 3, 3);
     uint64_t id = mesh_id (&mesh, 1);
     slot_t row = rig_slot (&mesh, 1, id);
-    for (int phase = SLOT_READY; phase <= SLOT_DOUBT; phase++) {
+    for (slot_phase_t phase = SLOT_READY; phase <= SLOT_DOUBT; phase++) {
         row.version += 3; /* only another process of this node can have written it */
         row.phase = phase;
         s_throw (&mesh, 1, 0, row);

@@ -356,7 +356,7 @@ Test (fence, an_unsound_request_brings_no_fence)
 
 Test (fence, a_slot_that_rebuilds_takes_writes_and_answers_no_read)
 {
-    for (int phase = SLOT_REBUILD; phase <= SLOT_DOUBT; phase++) {
+    for (slot_phase_t phase = SLOT_REBUILD; phase <= SLOT_DOUBT; phase++) {
         rig_t rig;
         rig_open (&rig, DURABILITY_BATCH);
         cr_assert_eq (s_replicated (&rig, s_state (4, (slot_version_list_t){0}))->version, 1);

@@ -114,7 +114,7 @@ Test (older_copy, only_repair_stores_the_empty_state_that_is_left_of_an_old_ball
 /*  A node that owns a partition alone decides conditional writes, whose actors have no brand. */
 Test (older_copy, the_brand_counts_only_beside_another_owner)
 {
-    for (int state = MEMBER_LEAVING; state <= MEMBER_LEFT; state++) {
+    for (member_state_t state = MEMBER_LEAVING; state <= MEMBER_LEFT; state++) {
         store_t *store = memory_store_new (DURABILITY_BATCH);
         member_t other = {.node = 2, .state = state, .name = bytes_text ("two"), .version = 1};
         slot_t slots[] = {{.slot = 0, .version = 1, .owner = 1},
