@@ -267,8 +267,15 @@ static void s_compact (store_t *store, store_compaction_t *job, uint64_t number)
                                         .live_bytes = dice & 16 ? UINT64_C (1) << 62 : 0};
             s_change_ballast (store, job->database == STORE_DATA);
         }
-        if (store_compact (store, job) || job->status == STATUS_INTERNAL)
-            s_die (store, "compact");
+        int rc = store_compact (store, job);
+        if (rc == STORE_COLD) { /* The kernel has dropped a page from its cache. */
+            store_forget_noted (store);
+            store_set_blocking (store, true);
+            rc = store_compact (store, job);
+            store_set_blocking (store, false);
+        }
+        if (rc != STORE_OK || job->status == STATUS_INTERNAL)
+            s_die (store, rc != STORE_OK ? "compact" : job->why);
     }
 }
 
