@@ -19,7 +19,8 @@
 
 /*  The relation of a hello's sender to a cluster. The numbers are on the wire. */
 typedef enum outlook : uint8_t {
-    OUTLOOK_NONE = 1,   /* in no cluster, and without contacts */
+    OUTLOOK_UNSAID,     /* The sender's release reports no outlook. */
+    OUTLOOK_NONE,       /* in no cluster, and without contacts */
     OUTLOOK_TOLD,       /* in no cluster, but it has contacts, perhaps from a folder it lost */
     OUTLOOK_UNSURE,     /* about to be in one: it checks its folder, or writes the first rows */
     OUTLOOK_MEMBER,     /* in a cluster, which `cluster` names */
