@@ -3,6 +3,7 @@
  */
 #include <criterion/criterion.h>
 
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -215,7 +216,7 @@ Test (claim, a_weight_of_two_holds_twice)
 
 Test (claim, a_weight_may_be_anything)
 {
-    static const double weights[] = {0, -1, 1.0 / 0.0, 0.0 / 0.0, 1e-300, 1e300};
+    static const double weights[] = {0, -1, INFINITY, NAN, 1e-300, 1e300};
     fixture_t cluster = s_cluster (6, 64, 3);
     for (size_t i = 0; i < 6; i++)
         cluster.items[i].weight = weights[i];
