@@ -197,7 +197,7 @@ void attempts_on_resolved (attempt_state_t *self);
 void attempts_on_source_given_up (attempt_state_t *self);
 /*  An earlier vote shows the result of an unasked owner, which had answered after `took_us`. */
 void attempts_on_presumed (attempt_state_t *self, result_t result, uint64_t took_us);
-/*  What the node has sent, or will send, is of no use, so it counts as having refused. */
+/*  The coordinator cannot use this node's answer, so the node counts as having refused. */
 void attempts_on_useless (attempt_state_t *self);
 /*  The mints so far have only asked for a ticket, and can have made no version (add.h). */
 void attempts_on_ticket (attempt_state_t *self);

@@ -45,7 +45,7 @@ typedef struct {
 } region_survey_t;
 
 typedef struct {
-    /* What each member can do, in a byte each. It is empty if the survey is not known. */
+    /* Each member has a byte of flags, such as "reachable". Without a survey, there are none. */
     bytes_t abilities;
     availability_t availability;
     region_survey_t *regions; /* The regions of all members, if the cluster has regions. */
