@@ -25,6 +25,7 @@ EXTRA_DIST += \
 	%D%/site/mkdocs.yml \
 	%D%/site/roff.py \
 	%D%/site/settings_pages.py \
+	%D%/site/status_page.py \
 	%D%/site/templates \
 	%D%/site/theme \
 	%D%/tail.svg

@@ -17,12 +17,14 @@ import commands_page
 import limits_page
 import metrics_page
 import settings_pages
+import status_page
 
 DOCS = Path(__file__).resolve().parent.parent
 COMMAND = "python3 docs/site/man_pages.py"
 FILLED: dict[str, Callable[[str], str]] = {
     "docs/reference/metrics.md": metrics_page.fill,
     "docs/reference/limits.md": limits_page.fill,
+    "docs/reference/status.md": status_page.fill,
     "docs/man/cartwheel.cfg.5": settings_pages.fill_manual,
     "docs/man/cartwheel.1": commands_page.fill,
     "config/node.cfg": settings_pages.fill_example,

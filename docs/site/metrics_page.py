@@ -31,10 +31,13 @@ def read_metrics() -> dict[str, tuple[list[str], str]]:
     return metrics
 
 
+def linked(text: str) -> str:
+    """The text, in which a mention such as recovery.md#scrubs is a link."""
+    return re.sub(r"([a-z-]+\.md)(#[\w-]+)?", lambda page: f"[{page[1]}](../{GUIDES[page[1]]}{page[2] or ''})", text)
+
+
 def item(names: list[str], text: str) -> str:
-    """An item of a list, in which a mention such as recovery.md#scrubs is a link."""
-    linked = re.sub(r"([a-z-]+\.md)(#[\w-]+)?", lambda page: f"[{page[1]}](../{GUIDES[page[1]]}{page[2] or ''})", text)
-    return "- %s: %s" % (", ".join(f"`{name}`" for name in names), linked)
+    return "- %s: %s" % (", ".join(f"`{name}`" for name in names), linked(text))
 
 
 def alerts() -> str:
