@@ -3,6 +3,13 @@
  *  The bounds in messages/limits.h hold from MEMORY_SHARE_FULL_BYTES on. Below that they all shrink
  *  in proportion, so a request is still refused before a queue behind it overflows. Each bound
  *  admits one item of any size.
+ *
+ *  Beside its cache and the requests in progress, a node bounds these uses of its memory:
+ *  - Requests over 8 KB that are still arriving get a 24th, up to 128 MB. Beyond that, a connection
+ *    that stalls for 2 s is closed.
+ *  - Large keys of which clients read single fields get a 96th, from 1.3 to 32 MB.
+ *  - The writes of the last minute, which are kept for their retries, get a 64th, from 2 to 48 MB.
+ *    48 MB suffice for about 25,000 writes per second.
  */
 #ifndef CARTWHEEL_MEMORY_SHARE_H
 #define CARTWHEEL_MEMORY_SHARE_H

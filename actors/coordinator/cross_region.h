@@ -6,6 +6,10 @@
  *  is not clear, and nothing is added to its queue. A state that is not sent, is refused, or has no
  *  answer in five seconds becomes a hint. For another region that is one entry in this node's
  *  outbox, whatever its number of owners (handoff/routes.h).
+ *
+ *  A write crosses a link more than once if two remote owners do not reach each other. It also does
+ *  if an outbox has reached limits/hints or is lost with its disk: anti-entropy then sends the
+ *  missing keys to each remote owner separately.
  */
 #ifndef CARTWHEEL_CROSS_REGION_H
 #define CARTWHEEL_CROSS_REGION_H

@@ -6,6 +6,10 @@
  *
  *  A waiting operation has its place in the table, so limits/in_flight and the memory budget bound
  *  them. A write has asked no replica yet. warmup.h has the conditions that concern the owners.
+ *
+ *  A request waits for up to 7/8 of its `timeout`, a `status` for 0.25 s at most, and a `ping` not
+ *  at all. The start includes up to 6 s in which the node waits for the other owners. A new node
+ *  also waits up to 10 s to find its cluster.
  */
 #ifndef CARTWHEEL_COORDINATOR_WAITING_H
 #define CARTWHEEL_COORDINATOR_WAITING_H

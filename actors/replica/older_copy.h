@@ -25,7 +25,14 @@ uint64_t older_copy_kept_hlc (const ring_t *ring, uint32_t partition);
 bool older_copy_would_lose (const ring_t *ring, uint32_t partition, const object_t *before,
                             const object_t *after);
 
-/*  The versions that stay. */
+/*  The versions that stay. In three cases, the node may keep old data too:
+ *  - The node is the only owner of a partition, and by its clock the old data was written in the
+ *    future. That happens if its clock is behind, or was ahead.
+ *  - The copy was taken before the node had reached any member. The writes from before that first
+ *    contact stay.
+ *  - For 10 s, the node meets only nodes that cannot tell that the copy is old. They may be on
+ *    older copies too, be joining, have left, or reject it. The wait ends sooner if all members
+ *    that the copy lists are such nodes. */
 typedef struct {
     uint64_t cutoff_ms; /* No version that stays is older than this, since 1970. */
     uint32_t brand;     /* Each version that stays has this brand. With 0, any brand will do. */

@@ -23,7 +23,20 @@
 #define WITNESS_IDS_COUNT 32u       /* A put tries at most this many put_ids (witness_next_id). */
 #define WITNESS_ENTRIES_COUNT 2048u /* No witness is added to a context beyond this size. */
 
-/*  No removal presumes a witness in a context of this size. Pruning begins well below it. */
+/*  No removal presumes a witness in a context of this size. Pruning begins well below it, when more
+ *  than 32 entries belong to no live value.
+ *
+ *  A key's context grows by one entry with each retry, and with each delete of a value or field.
+ *  Replacing an expiry time that a retried write has set adds another. Such an entry stays for at
+ *  least `delete/grace`, or until the key has expired. A node's first write of the key after a
+ *  restart adds an entry too.
+ *
+ *  If both attempts of a retried write were stored, the number of entries decides whether a later
+ *  write removes both:
+ *  - From 32 entries on, one attempt may survive a put whose client has read the value from
+ *    fallbacks. Its expiry time may survive any write.
+ *  - From 64 entries on, it may survive a delete, in the same cases in which it may survive a put.
+ *  - With over 2,048 entries, it may survive any write. */
 #define WITNESS_REMOVED_COUNT (2 * LIMIT_IDLE_COUNT)
 
 /*  Returns the dot of a put's witness. Its actor is a hash of the put_id (16 bytes) and counter. */

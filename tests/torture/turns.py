@@ -32,7 +32,7 @@ SLACK_SECONDS = 0.5  # between this clock and the cluster's time
 CALL_SECONDS = 0.5  # No call begins so shortly before an expiry time.
 LIBRARY_MS = 2000  # their default time-out
 # No reply tells that a fallback has counted. But while two owners run, a request first waits so long
-# for them, and then others do not wait for a while (algorithms.md, How long requests wait).
+# for them, and then others do not wait for a while (algorithms.md, When a fallback counts).
 RELAY_SECONDS, NO_RELAY_SECONDS = 0.2, 5
 LISTING_SHARE = 0.06  # of the visits
 

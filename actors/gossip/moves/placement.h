@@ -7,7 +7,9 @@
  *  While no node holds a record, slots are given away at once. Later they move by the steps of
  *  transfers.h, one slot of a partition at a time. An assigned slot is rebuilt before it answers
  *  reads, unless the cluster is just being founded. The slot of a removed member is assigned by
- *  force, after members that leave have handed on what they held (cleanup.h).
+ *  force, after members that leave have handed on what they held (cleanup.h). The assignment may
+ *  take up to 10 s after a join or a restart, and waits while the assigning owner is down.
+ *  Meanwhile a write with `w = n` may be `unavailable`.
  *
  *  A partition without any owner is lost until it is given up; then it begins anew, empty.
  */

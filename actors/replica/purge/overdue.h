@@ -19,7 +19,12 @@ constexpr uint64_t OVERDUE_TOLERATED_S = 600;
 /* So long without progress, a wait is reported without a block. */
 constexpr uint64_t OVERDUE_STALLED_S = 300;
 
-/*  Fills in the fields `purge_*` and `disk_lasts`, by the last pass. It may begin the next one. */
+/*  Fills in the fields `purge_*` and `disk_lasts`, by the last pass. It may begin the next one.
+ *
+ *  With the causes `down`, `clock` and `move`, no purge can run, and `purge_overdue` is the whole
+ *  wait of the oldest key. With the other causes, it stays 0 until the node has made no progress
+ *  for five minutes. Its first value is then 15 minutes at most. Unless a member is down or its
+ *  clock is behind, only one owner of a key reports a tombstone whose grace is over. */
 void overdue_report (replica_t *self, uint64_t wall_ms, store_stats_reply_t *stats);
 
 /*  Returns the seconds until `room` bytes are used, if the files go on growing as in the last five
