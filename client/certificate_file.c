@@ -31,7 +31,7 @@ int cw_read_certificate (cw_certificate_t *certificate, const char *file, bool o
     else if (own && !found.has_secret_key)
         snprintf (why, size,
                   "%s has no secret key, and %s_secret is missing; keep both files from `cartwheel "
-                  "keygen` in one folder",
+                  "keygen` in one directory",
                   file, file);
     else if (shared)
         snprintf (why, size, "%s: others may read the secret key; run chmod 600 on its file", file);

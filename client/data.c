@@ -325,7 +325,8 @@ static cw_status_t s_check_options (cw_client_t *self, cw_op_t op, const cw_call
                           s_ops[op].name);
     if ((more->if_unchanged.data || more->again) && more->if_unchanged.size != LIMIT_TAG_BYTES)
         return call_fail (self, CW_BAD_REQUEST,
-                          "`if_unchanged` needs the tag of a decided get or a conditional write");
+                          "`if_unchanged` needs the tag of a linearizable get (`decided`) or a "
+                          "conditional write");
     if ((unsigned) more->quorum > CW_QUORUM_ALWAYS_LOCAL)
         return call_fail (self, CW_BAD_REQUEST, "there is no quorum %u", (unsigned) more->quorum);
     if (more->amount > LIMIT_COUNT_MAX || more->amount < -LIMIT_COUNT_MAX)

@@ -38,7 +38,7 @@ static cw_status_t s_set_remaining_time (update_t *self)
     if (now_ms >= self->hot.deadline_ms)
         return call_fail (self->client, CW_TIMEOUT,
                           "the time limit passed before the write was sent; nothing was "
-                          "stored by the last try");
+                          "stored by the last attempt");
     self->options.timeout_ms = (int) (self->hot.deadline_ms - now_ms);
     return CW_OK;
 }

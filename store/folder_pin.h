@@ -13,7 +13,8 @@
 /*  The refusal of a backup, with its folder and the `fate` of folder_pin_check. */
 #define BACKUP_DISPLACED "folder: %.512s %.400s, so the copy was removed; try again"
 
-#define FOLDER_PIN_NO_PROC "/proc is not mounted, and folders are opened through it; mount /proc"
+#define FOLDER_PIN_NO_PROC \
+    "/proc is not mounted, and directories are opened through it; mount /proc"
 
 /*  It is closed while it is zeroed. A copy borrows the descriptor. */
 typedef struct {

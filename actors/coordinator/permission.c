@@ -67,7 +67,7 @@ static step_t s_check_certificate (coordinator_t *self, op_t op, const request_t
     else if (op_guarded (op))
         reply_send_refusal (
             self, event->client, request->id, STATUS_FORBIDDEN,
-            "%s is for operators: put this client's public certificate into the folder "
+            "%s is for operators: put this client's public certificate into the directory "
             "security/operators of this node, and send the node SIGHUP",
             op_name (op));
     else

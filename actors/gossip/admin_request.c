@@ -56,7 +56,7 @@ static void s_join (gossip_t *self, const admin_t *admin)
     if (own != NULL && own->newest.state > MEMBER_UP) {
         admin_reply (self, admin->request, STATUS_BAD_REQUEST,
                      "this node is leaving the cluster; to join again, wait until it has left, "
-                     "then move its data folder aside, and restart it");
+                     "then move its data directory aside, and restart it");
         return;
     }
     bool merges = admin->merge && gossip_cluster (self) != 0;
@@ -206,7 +206,7 @@ static const char *s_cancel_leave (gossip_t *self, const member_t *own)
         return NULL;
     if (s_is_too_late (self, own))
         return "it is too late to call the leave off; when this node has left, it may join again "
-               "after you move its data folder aside";
+               "after you move its data directory aside";
     gossip_set_state (self, MEMBER_UP);
     effects_log (EFFECTS (self), LEVEL_NOTICE,
                  "the leave is called off: this node stays, and gets its slots back");

@@ -38,8 +38,8 @@ void removal_succeed (gossip_t *self)
             continue;
         removal_enter (self, row->node);
         effects_log (EFFECTS (self), LEVEL_NOTICE,
-                     "%s was a member before, with a data folder that is now lost; removing that "
-                     "old member from the cluster",
+                     "%s was a member before, with a data directory that is now lost; removing "
+                     "that old member from the cluster",
                      self->settings.name);
     }
 }
@@ -49,13 +49,14 @@ void removal_explain (uint8_t shard, const char *data, char *why)
     if (shard == 0)
         snprintf (why, LIMIT_SENTENCE_BYTES,
                   "this node was removed from the cluster, and %s. To join again, move its data "
-                  "folder aside, keep it, and start the node",
+                  "directory aside, keep it, and start the node",
                   data);
     else
-        snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "this shard was removed from the cluster, and %s. Move only its folder, "
-                  "shard-%u, out of node/data, and keep it. The other shards need their folders",
-                  data, shard + 1u);
+        snprintf (
+            why, LIMIT_SENTENCE_BYTES,
+            "this shard was removed from the cluster, and %s. Move only its directory, shard-%u, "
+            "out of node/data, and keep it. The other shards need their directories",
+            data, shard + 1u);
 }
 
 void removal_halt (gossip_t *self, const char *data)

@@ -24,7 +24,7 @@ void removal_enter (gossip_t *self, uint64_t node);
  *  joined. A member that may have a last copy is left to the operator. */
 void removal_succeed (gossip_t *self);
 #define REMOVAL_LAST_COPY \
-    "its folder may have the only copy of some writes (`cartwheeld --export` reads them)"
+    "its directory may have the only copy of some writes (`cartwheeld --export` reads them)"
 /*  Writes how a removed member joins again. `shard` is its number in its node, and `data` says what
  *  has become of its data. `why` takes LIMIT_SENTENCE_BYTES. */
 void removal_explain (uint8_t shard, const char *data, char *why);

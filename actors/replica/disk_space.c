@@ -46,8 +46,8 @@ static void s_set_read_only (replica_t *self, bool full, uint64_t wall_ms)
     if (full && self->aside_bytes > 0)
         snprintf (text, sizeof text,
                   "the disk is nearly full (%s%llu MB free): writes are refused until %llu MB are "
-                  "free; the folders aside-* in the data folder take %llu MB: move them to another "
-                  "disk, since they may have the only copy of some writes",
+                  "free; the quarantined directories (aside-* in the data directory) take %llu MB: "
+                  "move them to another disk, since they may have the only copy of some writes",
                   estimated, (unsigned long long) (parts * s_left (self) >> 20),
                   (unsigned long long) resume >> 20,
                   (unsigned long long) (self->aside_bytes >> 20));
@@ -55,7 +55,7 @@ static void s_set_read_only (replica_t *self, bool full, uint64_t wall_ms)
         snprintf (
             text, sizeof text,
             "the disk is nearly full (%s%llu MB free): writes are refused until %llu MB are free; "
-            "delete keys, delete files outside node/data, or move the folder to a larger disk",
+            "delete keys, delete files outside node/data, or move the directory to a larger disk",
             estimated, (unsigned long long) (parts * s_left (self) >> 20),
             (unsigned long long) resume >> 20);
     else

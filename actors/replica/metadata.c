@@ -29,15 +29,14 @@ void metadata_load (replica_t *self, const message_t *message)
     if (rc == METADATA_STORE_FORMER) {
         self->halted = true;
         effects_halt (EFFECTS (self),
-                      "version 0.2 of Cartwheel wrote this data folder, and this version "
+                      "version 0.2 of Cartwheel wrote this data directory, and this version "
                       "cannot read it: start that version again, or start this one with "
-                      "an empty folder and write the keys again");
+                      "an empty directory and write the keys again");
     } else if (rc == METADATA_STORE_DAMAGED) {
         self->halted = true;
-        effects_halt (
-            EFFECTS (self),
-            "the cluster metadata in the data folder is damaged: move the folder aside, and keep "
-            "it (`cartwheeld --export` reads its keys); then restore a backup, or start empty");
+        effects_halt (EFFECTS (self), "the cluster metadata in the data directory is damaged: move "
+                                      "the directory aside, and keep it (`cartwheeld --export` "
+                                      "reads its keys); then restore a backup, or start empty");
     } else
         replica_halt (self);
 }

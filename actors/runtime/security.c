@@ -87,7 +87,7 @@ static void s_make_keyring (security_t *self)
     if (self->access->access.keyring.old_variable)
         log_write (
             self->log, "main", LEVEL_WARNING,
-            "CARTWHEEL_SECRET has an old secret, and a start with an empty data folder would "
+            "CARTWHEEL_SECRET has an old secret, and a start with an empty data directory would "
             "fail; delete the variable, because the file has the secret");
     if (former->kind != SECRET_KEYS)
         return;

@@ -202,10 +202,10 @@ int replace_take (replace_t *self, cw_status_t *status, absence_t absence, bool 
                   "the time limit passed before the write was sent; nothing was changed");
     }
     if (self->hot.doubts > 0 && *status != CW_OK && *status != CW_UNKNOWN) {
-        snprintf (
-            message, CALL_MESSAGE_CHARS,
-            "the write may or may not have been stored: its last try ended as %s; write it again",
-            cw_status_name (*status));
+        snprintf (message, CALL_MESSAGE_CHARS,
+                  "the write may or may not have been stored: its last attempt ended as %s; write "
+                  "it again",
+                  cw_status_name (*status));
         *status = CW_UNKNOWN;
     }
     return -1;

@@ -227,7 +227,7 @@ function conditionOf (options) {
   const again = flagOf("again", options.again ?? false);
   if (!("ifUnchanged" in options) && !again) return null;
   if (!ArrayBuffer.isView(ifUnchanged) || ifUnchanged.byteLength !== TAG_BYTES) {
-    refuse("ifUnchanged", "the tag of a decided get or a conditional write", ifUnchanged);
+    refuse("ifUnchanged", "the tag of a linearizable get (`decided`) or a conditional write", ifUnchanged);
   }
   return { if_unchanged: bytesOf("ifUnchanged", ifUnchanged), ...again && { again } };
 }

@@ -311,7 +311,7 @@ export class Call {
       const silence = "no answer came in time";
       if (this.#request.if_unchanged) { // The node's advice is dropped: it ignores earlier tries.
         return new CartwheelError("unknown", "the write takes effect once or never, perhaps later: " +
-          `${this.#message.split(";")[0] || silence}; see the key by a decided get`);
+          `${this.#message.split(";")[0] || silence}; check the key with a linearizable get`);
       }
       return new CartwheelError("unknown", "the write may or may not have been stored: " +
         `${this.#message || silence}; read the key, or send it again with the same putId`);

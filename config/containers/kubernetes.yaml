@@ -279,4 +279,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
-# checksum: 5d0290aa554f17fe
+# checksum: e9b84a960d3dc24b

@@ -18,7 +18,7 @@ scrape_configs:
     static_configs:
       - targets: ["127.0.0.1:7191"]     # the address in --metrics of each `cartwheel redis`
 
-  # The node exporter on the follower's machine. Give it the folder of the follower's --metrics:
+  # The node exporter on the continuous backup's machine. Give it the directory of --metrics:
   # --collector.textfile.directory=/var/lib/cartwheel-backup
   - job_name: cartwheel-backup
     static_configs:

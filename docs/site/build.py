@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""build.py FOLDER - writes the manual as a site into FOLDER, which must not exist. `make docs` calls it.
+"""build.py DIRECTORY - writes the manual as a site into DIRECTORY, which must not exist. `make docs` calls it.
 
 The documents are written for a forge. This script copies them to a temporary folder, in the form that
 MkDocs needs, with each file of the sources to which they link. So the site needs neither the sources
@@ -146,9 +146,9 @@ def add_offline_search(site: Path) -> None:
 
 def main() -> None:
     if len(sys.argv) != 2:
-        sys.exit("usage: docs/site/build.py FOLDER")
+        sys.exit("usage: docs/site/build.py DIRECTORY")
     if os.path.lexists(sys.argv[1]):
-        sys.exit(f"'{sys.argv[1]}' exists: remove it, or name another folder")
+        sys.exit(f"'{sys.argv[1]}' exists: remove it, or name another directory")
     if not shutil.which("mkdocs"):
         sys.exit("mkdocs is missing: bash tools/install docs")
     version = re.findall(r"AC_INIT\(\[cartwheel\], \[(.*?)\]", (SOURCE / "configure.ac").read_text(encoding="utf-8"))[0]

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from c_source import SOURCE
 from roff import roff
 
-SHARED_FROM = 3  # An option that so many commands describe alike is described once.
+SHARED_FROM = 2  # An option that so many commands describe alike is described once.
 
 
 class Option(NamedTuple):
@@ -26,7 +26,7 @@ def read_options(text: str) -> list[Option]:
 
 
 def synopsis(text: str) -> str:
-    """The macros for a synopsis such as `KEY [VALUE]` or `FILE | --follow FOLDER`."""
+    """The macros for a synopsis such as `KEY [VALUE]` or `FILE | --follow DIRECTORY`."""
     def word(found: re.Match[str]) -> str:
         return "Op " * bool(found[1]) + (f"Fl {found[2][1:]}" if found[2].startswith("--") else f"Ar {found[2]}")
 

@@ -160,7 +160,8 @@ static int s_verify (verify_t *self, const char *folder, char *sentence)
                   "missing or wrong; a node corrects that at its start");
         return -1;
     }
-    char whose[2 * LIMIT_NAME_BYTES + sizeof "node  of cluster "] = "a folder without an identity";
+    char whose[2 * LIMIT_NAME_BYTES + sizeof "node  of cluster "] =
+        "a directory without an identity";
     if (*self->node)
         snprintf (whose, sizeof whose, "node %s of cluster %s", self->node, self->cluster);
     if (result == 0)
@@ -178,7 +179,7 @@ int verify_folder (const char *folder, const verify_checks_t *checks, char *sent
     if (!control_file_exists (folder)) { /* an empty folder would become an empty store */
         snprintf (sentence, LIMIT_SENTENCE_BYTES,
                   "there is no `" CONTROL_FILE_NAME
-                  "` file in %.512s, so it is not a data folder or a finished backup",
+                  "` file in %.512s, so it is not a data directory or a finished backup",
                   folder);
         return -1;
     }

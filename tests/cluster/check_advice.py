@@ -58,7 +58,7 @@ class List(unittest.TestCase):
 
     def test_no_advice_drops_data_without_a_condition(self):
         """Each pair is a piece of advice, and what the same message must then say too."""
-        rules = ((r"(?<!not )(?<! a )\b(start|restart|join|rebuild|or) [^.;:,]*an empty (data )?(folder|one)", "keep it|other nodes have copies|write the keys again"),
+        rules = ((r"(?<!not )(?<! a )\b(start|restart|join|rebuild|or) [^.;:,]*an empty (data )?(directory|one)", "keep it|other nodes have copies|write the keys again"),
                  (r"(?i)(start|back)[^.;]* or (run )?`?(cartwheel )?remove\b", "never return|without that data"),
                  (r"(and add|and|with) --replace$", "has not switched yet|cannot be used"),
                  (r"join --merge", "Never merge"))
@@ -68,7 +68,7 @@ class List(unittest.TestCase):
                 code = re.sub(r"(?s)/\*.*?\*/|'\\?\"'", "", path.read_text())
                 messages += [re.sub(r'"[\s\\]*"', "", text)[1:].rstrip('" \n') for text in re.findall(r'(?:"(?:\\.|[^"\\\n])*"[\s\\]*)+', code)]
         self.assertGreater(len(messages), 1000)
-        helps = ("The command is safe to repeat", "is not an empty folder", " and start with an empty one")  # a help, or a part
+        helps = ("The command is safe to repeat", "is not an empty directory", " and start with an empty one")  # a help, or a part
         self.assertEqual([text for text in messages for advice, condition in rules
                           if re.search(advice, text) and not re.search(condition, text) and not any(one in text for one in helps)], [])
 
@@ -133,7 +133,7 @@ class Status(Operator):
         cluster = self.begin(4)
         node = cluster[3]
         self.assertEqual(ask(node, SECONDS, op="leave")["status"], "ok")
-        self.sees(node, "to join again, move its data folder aside")
+        self.sees(node, "to join again, move its data directory aside")
         node.stop()
         wipe(node)
         self.join(cluster, node)
@@ -361,7 +361,7 @@ class Log(Operator):
         old.launch()
         ids = [wait_for(lambda: (ask(node, op="status") or {}).get("cluster_id"), "an id", SECONDS) for node in cluster.nodes]
         for node in cluster.nodes:
-            self.sees(node, "members.md#two-clusters-of-one-name")
+            self.sees(node, "recovery.md#two-clusters-of-one-name")
             said = " ".join(self.said(node).split())
             for one, cluster_id in zip(cluster.nodes, ids):
                 self.assertIn("%s (%s) is in cluster %s" % (one.name, one.gossip, cluster_id), said)
@@ -413,7 +413,7 @@ class Folders(Operator):
             if returns:
                 self.join(cluster, member)
             else:
-                self.logs(node, "move this node's data folder elsewhere, make this node the first of its cluster/seeds, and restart it")
+                self.logs(node, "move this node's data directory elsewhere, make this node the first of its cluster/seeds, and restart it")
                 node.stop()
                 shutil.move(node.data, node.data + ".old")
                 node.restart(settings={"cluster/seeds": node.gossip + " " + member.gossip})
@@ -427,7 +427,7 @@ class Folders(Operator):
         token[2][0][0][1] += 1000000  # the counter of the first actor
         context = msgpack.packb(token) + xxhash.xxh3_64_digest(msgpack.packb(token))
         self.assertEqual(ask(cluster[0], SECONDS, op="put", key=b"reverted", value=b"w", context=context)["status"], "ok")
-        words = "and members that are up have all its keys, move the data folder aside"
+        words = "and members that are up have all its keys, move the data directory aside"
         node = wait_for(lambda: next((one for one in cluster.nodes if words in one.errors()), None), words, SECONDS)
         node.stop()
         wipe(node)
@@ -448,7 +448,7 @@ class Folders(Operator):
         shutil.copytree(copy, node.data, dirs_exist_ok=True)
         volume.leave(135 * disk.MB)  # The data and its log would fit, but copies stop at 96 MB.
         node.launch()
-        self.logs(node, "to fetch all data again: move the folders aside-*")
+        self.logs(node, "to fetch all data again: move the quarantined directories aside-*")
         self.move_aside_folders(node)
         self.expect(cluster, 3)
         cluster.wait_equal(keys, SECONDS)
@@ -460,7 +460,7 @@ class Folders(Operator):
             node, export = cluster[-1], os.path.join(cluster[-1].folder, "export")
             wound(node, "charter", "0xc1")
             node.launch()
-            self.logs(node, "move the folder aside, and keep it (`cartwheeld --export` reads its keys)")
+            self.logs(node, "move the directory aside, and keep it (`cartwheeld --export` reads its keys)")
             node.wait_end()
             status, _, errors = harness.run("--export", export, "--config", node.config)
             self.assertEqual(status, 0, errors)
@@ -475,7 +475,7 @@ class Folders(Operator):
         node = cluster[0]
         wound(node, "charter", "0x98")
         node.launch()
-        self.logs(node, "start this one with an empty folder and write the keys again")
+        self.logs(node, "start this one with an empty directory and write the keys again")
         node.wait_end()
         wipe(node)
         self.fill(node.start())

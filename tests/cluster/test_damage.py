@@ -217,7 +217,7 @@ class SingleNode(Damaged):
         self.assertEqual(node.wait_end(), 1, what)
         last = node.errors().splitlines()[-1]
         self.assertRegex(last, "^cartwheeld: ")
-        for words in node.data, "is damaged", "`cartwheeld --salvage`", "move the folder aside and restore a backup":
+        for words in node.data, "is damaged", "`cartwheeld --salvage`", "move the directory aside and restore a backup":
             self.assertIn(words, last, what)
         self.assertEqual(self.asides(node), 0, what)
 

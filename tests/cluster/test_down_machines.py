@@ -124,7 +124,7 @@ class DownMachines(ClusterCase):
         cluster = self.begin()
         self.lose_the_zone(cluster)
         self.boot_unmounted()
-        self.says(self.others[0], "an empty data folder waits on node1, node2", ADVICE)
+        self.says(self.others[0], "an empty data directory waits on node1, node2", ADVICE)
         self.says(cluster[0], BOTH, ADVICE)
         mount(cluster[1])
         wait_for(lambda: TAKES in cluster[0].errors(), "the admission of the other one", SECONDS, pause=0.2)
@@ -137,7 +137,7 @@ class DownMachines(ClusterCase):
         for node in self.holders:
             wipe(node)
             node.launch()
-        self.says(self.others[0], "an empty data folder waits on node1, node2", ADVICE)
+        self.says(self.others[0], "an empty data directory waits on node1, node2", ADVICE)
         ran = run(self.others[0], "remove", "node1", "--lose-data")
         self.assertEqual(ran.status, 0, ran)
         self.says(self.others[0], "healthy: ", "4 of 4")

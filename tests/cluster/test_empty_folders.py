@@ -83,7 +83,7 @@ class EmptyFolders(ClusterCase):
         admitted, waiting = self.one_is_admitted(*cluster.nodes[1:])
         self.says(waiting, "not ready: %s waits" % waiting.name, WAITS, "only the writes that the other nodes have missed")
         for node in cluster[0], admitted:
-            said = self.says(node, "an empty data folder waits on %s: first mount the data volume" % waiting.name)
+            said = self.says(node, "an empty data directory waits on %s: first mount the data volume" % waiting.name)
             self.assertNotIn("start it", said)
         mount(admitted)  # the worse order: this volume is an older copy by now
         wait_for(lambda: asides(admitted), "a folder that is set aside", SECONDS, pause=0.2)
@@ -92,7 +92,7 @@ class EmptyFolders(ClusterCase):
         self.follow_the_warning(cluster, admitted)
 
     def follow_the_warning(self, cluster: Cluster, keeper: Node) -> None:
-        warning = "warning: %s has set aside 1 folder" % keeper.name
+        warning = "warning: %s has 1 quarantined directory" % keeper.name
         for node in cluster[0], keeper:
             said = self.says(node, "healthy: ", warning, "recovery.md#quarantined-data")
             self.assertEqual(said.count("warning: "), 1, said)
@@ -151,7 +151,7 @@ class EmptyFolders(ClusterCase):
         self.needs_consent(cluster[0], cluster[1])
         unmount(cluster[1])
         cluster[1].launch()
-        self.says(cluster[0], "an empty data folder waits on node2")
+        self.says(cluster[0], "an empty data directory waits on node2")
         mount(cluster[1])
         cluster.wait_ready(cluster.nodes[:2], SECONDS, ["node1", "node2"])
         self.assertEqual({reply["status"] for _, reply in cluster.bulk(cluster[0], ({"op": "get", "key": key} for key in LATE))}, {"ok"})

@@ -173,7 +173,7 @@ class Starts(harness.Case):
         node.settings, node.arguments, node.environment = self.settings | start.settings, start.arguments, start.variables
         node.write_config()
         if start.salvages:
-            self.assertIn("the folder is salvaged", self.daemon(start, "--salvage").stderr)
+            self.assertIn("the directory is salvaged", self.daemon(start, "--salvage").stderr)
 
     def test_each_start(self):
         node = self.cluster[0]
@@ -204,7 +204,7 @@ class Starts(harness.Case):
         node = self.cluster[0]
         for start in (Start("open", MISSING, LOST, arguments=("--set", "security/secret=absent")),
                       Start("open", NO_SECRET, LOST, variables={"CARTWHEEL_SECRET": NEW[1:]}),
-                      Start("open", "the folder is salvaged", variables={"CARTWHEEL_SECRET": NEW})):
+                      Start("open", "the directory is salvaged", variables={"CARTWHEEL_SECRET": NEW})):
             with self.subTest(start=start):
                 self.prepare(node, start)
                 self.assertIn(start.outcome, self.daemon(start, "--salvage").stderr)

@@ -313,7 +313,7 @@ class Formats(ClusterCase):
                 self.assertEqual({one["tombstone"] for one in self.ok("inspect", key=key)["replicas"]}, {not values})
             self.assertNotIn("aside", " ".join(os.listdir(node.data)), "it was opened, and not rebuilt from others")
             if held.get("summary"):
-                self.assertIn("the folder's summary has", node.errors())
+                self.assertIn("the data directory's summary has", node.errors())
                 self.assertNotIn("counting the keys", node.errors())
         if "replicas" in held:
             found = json.loads(command(cluster[0], "replicas", "--json"))

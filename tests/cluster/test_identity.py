@@ -138,7 +138,7 @@ class Identity(ClusterCase):
                  "the row of the later process", SECONDS, pause=0.1)
         member.stop()
         moved.launch()
-        self.says(moved, "does not take its place", "moves it aside")
+        self.says(moved, "does not take its place", "quarantines it")
         self.assertEqual((moved.wait_end(), asides(moved)), (1, []))
         restore(moved, copy_of(member))
         moved.start()

@@ -61,7 +61,7 @@ class LateMount(harness.Case):
 
     def expect_end(self, node: Node, fate: str) -> None:
         self.assertEqual(node.wait_end(END_SECONDS), 1)
-        self.assertIn("the folder `%s` was deleted, moved or replaced while the node ran: it %s" % (node.settings["node/data"], fate),
+        self.assertIn("the directory `%s` was deleted, moved or replaced while the node ran: it %s" % (node.settings["node/data"], fate),
                       node.errors().splitlines()[-1])
         self.assertIn(SECTION, node.errors().splitlines()[-1])
         self.assertNotIn("/proc/", node.errors())
@@ -264,7 +264,7 @@ class LateMount(harness.Case):
         self.assertTrue(any(b"%s can restore moments" % folder.encode() in line for line in follower.stderr))
         self.mount("-t", "tmpfs", "none", folder)
         said = follower.communicate(timeout=END_SECONDS)[1].decode()
-        self.assertIn("the folder %s cannot be written: it is hidden by a mount" % folder, said)
+        self.assertIn("the directory %s cannot be written: it is hidden by a mount" % folder, said)
         self.assertEqual((follower.returncode, files(folder)), (commands.REFUSED, {}))
 
     def test_the_copy_of_shards(self) -> None:
@@ -292,7 +292,7 @@ class LateMount(harness.Case):
         harness.wait_for(lambda: list(state.glob("*.members")), "the file", END_SECONDS)
         self.mount("-t", "tmpfs", "none", str(state))
         os.set_blocking(gateway.stderr.fileno(), False)
-        warning = b"the folder %s is hidden by a mount" % bytes(state)
+        warning = b"the directory %s is hidden by a mount" % bytes(state)
         harness.wait_for(lambda: warning in (gateway.stderr.read() or b""), "the warning", END_SECONDS)
         self.assertEqual(files(state), {})
 

@@ -69,7 +69,7 @@ class PowerCut(test_kill_all.Rounds):
 
         self.rounds(cluster, 1500, lambda rng: choose(cluster.nodes, rng), restart)
         for node in cluster.nodes:
-            self.assertNotRegex(node.errors(), "is salvaged|moves it aside", "what a power cut leaves is no damage")
+            self.assertNotRegex(node.errors(), "is salvaged|quarantines it", "what a power cut leaves is no damage")
         compressed.expect_values(cluster, cluster[0], texts)
         cluster.stop()
         for node in cluster.nodes:

@@ -82,7 +82,7 @@ class Remove(ClusterCase):
         """A removed node ends by itself, with a sentence that says what to do."""
         self.assertGreater(node.wait_end(END_SECONDS), 0, node.story())
         last = node.errors().splitlines()[-1]
-        for word in ("removed", "move its data folder aside", "keep it"):
+        for word in ("removed", "move its data directory aside", "keep it"):
             self.assertIn(word, last)
 
     def order(self, node, name):

@@ -9,7 +9,7 @@ from data_folders import verify
 from harness import Node, wait_for
 
 KEYS = 600
-FROM_SUMMARY = "the folder's summary has %d keys"
+FROM_SUMMARY = "the data directory's summary has %d keys"
 
 
 def fill(node, first, count):

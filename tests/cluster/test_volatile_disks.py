@@ -44,7 +44,7 @@ DISK_ERROR = "failed to read or write|read-only file system"
 CHECKPOINT_FLUSHES = 10  # of the disk while a node stops, at most
 DISK_BYTES = 768 << 20
 SECONDS = 120
-DAMAGE = "damaged|salvaging|moves it aside"
+DAMAGE = "damaged|salvaging|quarantines it"
 SYNC_FILE_RANGE_WRITE_AND_WAIT = 7
 os.environ["PATH"] += ":/usr/sbin:/sbin"
 LACKING = ", ".join(large_rig.lacks_for_disks(DISK_BYTES))  # This enters a mount namespace, before any thread exists.
@@ -336,7 +336,7 @@ class FailedWriteBacks(ClusterCase):
         lost = [get["key"] for get, reply in self.read(self.acknowledged) if reply.get("values") != [self.acknowledged[get["key"]]]]
         self.assertEqual(lost, [])
         for node in self.nodes.nodes:
-            self.assertNotRegex(node.errors(), "is damaged|salvaging|moves it aside")
+            self.assertNotRegex(node.errors(), "is damaged|salvaging|quarantines it")
 
     def expect_no_loss(self, number):
         seed = self.draw_seed()

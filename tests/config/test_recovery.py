@@ -87,7 +87,7 @@ class Recovery(installed.ShopOperator):
         [export] = self.steps("Exporting quarantined data")
         done = MACHINES["db2"].run(re.search("db2# (.*)", export)[1])
         self.assertEqual(done.returncode, 3, done.stdout)  # The folder is damaged.
-        self.assertIn("warning: db2 has set aside 1 folder", self.on("db1", "cartwheel status"))
+        self.assertIn("warning: db2 has 1 quarantined directory", self.on("db1", "cartwheel status"))
         self.do(*self.steps("Quarantined data"))
         self.assertEqual(self.count_keys(), KEYS)
 

@@ -464,7 +464,7 @@ def two_volumes():
         until("kubectl exec cartwheel-0 -- cartwheel status | grep '^not ready.*cartwheel-2'")
     finally:
         run("kubectl scale statefulset/cartwheel --replicas 3")
-    waiting = "kubectl exec cartwheel-2 -- cartwheel status | grep -Po 'an empty data folder waits on \\Kcartwheel-[01](?=:)'"
+    waiting = "kubectl exec cartwheel-2 -- cartwheel status | grep -Po 'an empty data directory waits on \\Kcartwheel-[01](?=:)'"
     until(waiting)
     others = field("pod/cartwheel-2", ".metadata.uid"), revision()
     until("kubectl exec cartwheel-2 -- cartwheel status | grep 'slots are being rebuilt'")
@@ -536,7 +536,7 @@ def lost_zone():
         for pod in lost:
             run(section("A lost volume"), pod=pod)
         run("kubectl uncordon h1 h4")
-        until("kubectl exec %s -- cartwheel status | grep 'an empty data folder waits on %s:'" % (survivor, ", ".join(lost)))
+        until("kubectl exec %s -- cartwheel status | grep 'an empty data directory waits on %s:'" % (survivor, ", ".join(lost)))
         refusal = attempt("kubectl exec %s -- cartwheel remove %s" % (survivor, lost[0]))
         assert refusal.returncode != 0 and lost[1] in refusal.stderr, refusal
         run(section("Two lost volumes"), survivor=survivor, pod=lost[0])

@@ -139,7 +139,7 @@ Test (bdb, a_folder_that_cannot_be_used_is_refused_with_a_sentence)
     s_expect_refused (path, "does not exist", "make it");
     folder_write (folder, "file", "x", 1);
     snprintf (path, sizeof path, "%s/file", folder);
-    s_expect_refused (path, "is not a folder", "node/data");
+    s_expect_refused (path, "is not a directory", "node/data");
     store_t *store = bdb_rig_open (folder);
     store_destroy (&store);
     folder_write (folder, "data.db", "not a database", 14);

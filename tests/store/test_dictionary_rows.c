@@ -200,7 +200,7 @@ Test (dictionary_rows, scans_scrubs_backups_and_salvages_read_compressed_records
         cr_assert (store_scrub (s_store, &scrub) == STORE_OK && scrub.mended == 0);
     folder_make (backup);
     cr_assert_eq (store_backup (s_store, backup, &(uint64_t){0}, bdb_rig_why), STATUS_OK);
-    s_verify (backup, 0, "a folder without an identity, with 2500 keys");
+    s_verify (backup, 0, "a directory without an identity, with 2500 keys");
     store_destroy (&s_store);
     folder_remove (s_folder);
     memcpy (s_folder, backup, sizeof backup);

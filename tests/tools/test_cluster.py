@@ -288,7 +288,7 @@ class Script(harness.Case):
         before = running(folder)
         self.run_script("stop", folder, "node1", status=DONE)
         said = self.run_script("start", folder, "node1", status=FAILED).stderr
-        self.assertIn("the data folder belongs to a cluster with cluster/n = 3", said)
+        self.assertIn("the data directory belongs to a cluster with cluster/n = 3", said)
         self.assertNotIn("SIGTERM", said, "what a former process said")
         self.assertEqual(harness.run("--check", "--config", path)[0], 1)
         with open(path, "w", encoding="utf-8") as file:

@@ -381,7 +381,7 @@ class LostFolder(Loss):
         return text + ", and loses its folder"
 
     def struck(self):
-        return self.has_logged("folder is empty")
+        return self.has_logged("is empty: its slots")
 
 
 class FlippedBits(Loss):

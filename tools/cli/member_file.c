@@ -179,7 +179,8 @@ static void s_recall (member_file_t *self, const char *stem)
     found_t *found = self->path ? &files[number] : NULL;
     if (!found)
         command_say (
-            "warning: too many services share %s.members; name another folder with --state", stem);
+            "warning: too many services share %s.members; name another directory with --state",
+            stem);
     else if (found->state == FILE_UNREADABLE)
         command_say ("warning: %s cannot be read: %s", self->path, strerror (found->error));
     else if (found->state == FILE_DAMAGED)
@@ -274,7 +275,7 @@ static bool s_is_in_place (const member_file_t *self, char *why)
     if (folder_pin_check (&self->folder, fate) == FOLDER_IN_PLACE)
         return true;
     snprintf (why, LIMIT_SENTENCE_BYTES,
-              "the folder %.400s %.400s, and only a restart opens another", self->folder.name,
+              "the directory %.400s %.400s, and only a restart opens another", self->folder.name,
               fate);
     return false;
 }
@@ -302,7 +303,7 @@ void member_file_save (member_file_t *self)
                ((self->saved && strcmp (text, self->saved) == 0) || s_write (self, text, why));
     if (!has && !self->failure_logged)
         command_say ("warning: %s; the members are not remembered, so the next start needs a given "
-                     "node; correct that, or name another folder with --state",
+                     "node; correct that, or name another directory with --state",
                      why);
     self->failure_logged = !has;
     free (self->saved);

@@ -21,7 +21,7 @@
 #include "store/folder_pin.h"
 
 #define MEMBER_FILE_OPTION                                                         \
-    {"--state", "FOLDER",                                                          \
+    {"--state", "DIRECTORY",                                                       \
      "remember the members there, for the next start (default: $STATE_DIRECTORY)", \
      .non_empty = true}
 

@@ -207,7 +207,7 @@ int atomic_file_commit (atomic_file_t *self, const char *suffix, bool fresh, cha
     snprintf (name, sizeof name, "%s%s", self->path ? self->path : "the output", suffix);
     snprintf (path, sizeof path, "%s/%s", self->folder.path, s_base (name));
     if (folder_pin_check (&self->folder, fate) != FOLDER_IN_PLACE) {
-        snprintf (why, LIMIT_SENTENCE_BYTES, "%.512s cannot be written: its folder %.400s", name,
+        snprintf (why, LIMIT_SENTENCE_BYTES, "%.512s cannot be written: its directory %.400s", name,
                   fate);
         atomic_file_discard (self);
         errno = ENOENT;

@@ -88,7 +88,7 @@ int default_config_open (config_draft_t *draft, bool hosts, char *why)
         return 0;
     if (!home) {
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "HOME is not set; name a folder for the data with --set node/data=FOLDER, or use "
+                  "HOME is not set; name a data directory with --set node/data=DIRECTORY, or use "
                   "--config FILE");
         return -1;
     }
@@ -115,7 +115,7 @@ bool default_config_misses_service (const config_draft_t *draft, recovery_t opti
         return false;
     snprintf (why, LIMIT_SENTENCE_BYTES,
               "this user has no node, so nothing was done. For the node of this machine's service, "
-              "%s. For another node, add --config FILE or --set node/data=FOLDER",
+              "%s. For another node, add --config FILE or --set node/data=DIRECTORY",
               steps[option]);
     return true;
 }
@@ -125,8 +125,8 @@ bool default_config_in_use (const config_t *config, char *why)
     if (config->engine == ENGINE_MEMORY || !folder_locked (config->data))
         return false;
     snprintf (why, LIMIT_SENTENCE_BYTES,
-              "another node is running on %.512s; stop it, or give this one its own folder with "
-              "--set node/data=FOLDER",
+              "another node is running on %.512s; stop it, or give this one its own data directory "
+              "with --set node/data=DIRECTORY",
               config->data);
     return true;
 }
@@ -210,10 +210,10 @@ int default_config_save (const config_draft_t *draft, const config_t *config, ch
     const char *folder =
         inside && host_make_folder (config->data) != 0 ? config->data : dirname (path);
     if (host_make_folder (folder) != 0) {
-        snprintf (
-            why, LIMIT_SENTENCE_BYTES,
-            "the folder %.300s cannot be created: %s; name another with --set node/data=FOLDER",
-            folder, folder_strerror (folder, errno));
+        snprintf (why, LIMIT_SENTENCE_BYTES,
+                  "the directory %.300s cannot be created: %s; name another with --set "
+                  "node/data=DIRECTORY",
+                  folder, folder_strerror (folder, errno));
         return -1;
     }
     if (atomic_file_open (&output, draft->file, ATOMIC_FILE_PUBLIC, why) != 0)

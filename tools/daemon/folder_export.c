@@ -330,8 +330,8 @@ static int s_open (export_t *self, const config_t *config, char *sentence)
     }
     if (self->parts_count > 0)
         return 0;
-    snprintf (sentence, LIMIT_SENTENCE_BYTES, "node/data: %.512s is not the data folder of a node",
-              config->data);
+    snprintf (sentence, LIMIT_SENTENCE_BYTES,
+              "node/data: %.512s is not the data directory of a node", config->data);
     return -1;
 }
 

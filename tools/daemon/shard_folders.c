@@ -74,7 +74,7 @@ bool shard_folders_is_part (const char *folder, char *why)
         if (is)
             snprintf (why, LIMIT_SENTENCE_BYTES,
                       "%.512s has only shard %u of its node, so the keys of the others are missing "
-                      "here; export their folders too",
+                      "here; export their directories too",
                       folder, row->shard + 1u);
     }
     codec_clear (&load_rows_reply_schema, &rows);
@@ -131,7 +131,7 @@ bool shard_folders_salvage (const config_t *node)
         all = all && done;
     }
     if (all)
-        fputs ("cartwheeld: the folder is salvaged; start the node\n", stderr);
+        fputs ("cartwheeld: the directory is salvaged; start the node\n", stderr);
     return all;
 }
 
@@ -231,7 +231,7 @@ int shard_folders_set_aside (const char *data, unsigned shard, char *name, size_
     char folder[PATH_MAX];
     folder_of_shard (data, shard, folder);
     if (folder_aside (folder, name, size) != 0) {
-        snprintf (why, LIMIT_SENTENCE_BYTES, "%.512s cannot be moved aside: %s; move it elsewhere",
+        snprintf (why, LIMIT_SENTENCE_BYTES, "%.512s cannot be quarantined: %s; move it elsewhere",
                   folder, folder_strerror (folder, errno));
         return -1;
     }

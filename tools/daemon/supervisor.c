@@ -120,7 +120,8 @@ static void s_fail (supervisor_t *self, unsigned i, int status)
     /* The reason may speak of "this node" and its "data folder", which are the shard's alone. */
     char folder[64] = "";
     if (i > 0)
-        snprintf (folder, sizeof folder, " (its data folder is only shard-%u in node/data)", i + 1);
+        snprintf (folder, sizeof folder, " (its data directory is only shard-%u in node/data)",
+                  i + 1);
     s_log (self, LEVEL_ERROR, "shard %u is down, and restarts in %.2g s%s: %.900s", i + 1,
            (double) shard->pause_us / 1e6, folder, shard->why);
 }
@@ -139,7 +140,7 @@ static void s_discard (supervisor_t *self, unsigned i)
         s_fail (self, i, EXIT_FAILED);
         return;
     }
-    s_log (self, LEVEL_NOTICE, "shard %u %s, and its folder is deleted", i + 1,
+    s_log (self, LEVEL_NOTICE, "shard %u %s, and its directory is deleted", i + 1,
            left ? "has handed over its slots" : "never joined");
     s_forget (self, i);
 }
@@ -156,9 +157,9 @@ static void s_retire (supervisor_t *self, unsigned i)
         s_fail (self, i, EXIT_FAILED);
     else {
         s_log (self, LEVEL_ERROR,
-               "shard %u has left the cluster, but its folder may hold the only copy of some keys; "
-               "it is kept as %.512s/%s, and `cartwheeld --export` reads it. Import it only if the "
-               "cluster lacks keys, because keys that were deleted since would return",
+               "shard %u has left the cluster, but its directory may hold the only copy of some "
+               "keys; it is kept as %.512s/%s, and `cartwheeld --export` reads it. Import it only "
+               "if the cluster lacks keys, because keys that were deleted since would return",
                i + 1, self->node->data, name);
         s_forget (self, i);
     }
@@ -415,9 +416,10 @@ static int s_take_folder (supervisor_t *self)
     int folder = open (data, O_RDONLY | O_DIRECTORY);
     if (folder < 0) {
         self->status = EXIT_SETTINGS;
-        snprintf (self->why, sizeof self->why,
-                  "node/data: cannot open %.512s: %s; choose a folder that this user can write to",
-                  data, strerror (errno));
+        snprintf (
+            self->why, sizeof self->why,
+            "node/data: cannot open %.512s: %s; choose a directory that this user can write to",
+            data, strerror (errno));
         return -1;
     }
     int ms = 0;

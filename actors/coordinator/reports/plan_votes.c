@@ -83,6 +83,6 @@ void plan_count_votes (plan_t *self)
                    "conditional writes (locks) would stop until the lost members are removed");
     if (forgets)
         plan_warn (self,
-                   "conditional writes that were decided while the other regions were down or "
+                   "conditional writes that were committed while the other regions were down or "
                    "cut off may be lost, so such a lock can be granted again");
 }

@@ -142,8 +142,9 @@ const char *time_account_describe (const coordinator_t *self, const operation_t 
     case WAIT_START: before = "for ", after = " to start and to reach the key's owners"; break;
     case WAIT_RIVAL:
         cause = "conflict";
-        who = operation->handler->needs_majority ? "for other conditional writes of the key"
-                                                 : "for an earlier try of the same write to end";
+        who = operation->handler->needs_majority
+                  ? "for other conditional writes of the key"
+                  : "for an earlier attempt of the same write to end";
         break;
     case WAIT_FLUSH: cause = "flush", before = "for a flush to the disk of ", who = names; break;
     case WAIT_REPLICA:

@@ -17,8 +17,8 @@ static bool s_disagree (char *why, const char *what, const char *setting, const 
 {
     snprintf (
         why, LIMIT_SENTENCE_BYTES,
-        "the data folder belongs to %.16s %.255s, and the configuration says %.255s: to start "
-        "with its data, set %.16s = %.255s. If it is another node's folder, correct node/data",
+        "the data directory belongs to %.16s %.255s, and the configuration says %.255s: to start "
+        "with its data, set %.16s = %.255s. If it is another node's directory, correct node/data",
         what, stored, configured, setting, stored);
     return false;
 }
@@ -28,9 +28,9 @@ static bool s_disagree_for_good (char *why, const char *what, const char *stored
                                  const char *configured)
 {
     snprintf (why, LIMIT_SENTENCE_BYTES,
-              "the data folder belongs to a cluster with %s = %s, and the configuration says %s: "
-              "use the folder's own configuration. Only a new cluster can have another value (see "
-              "members.md)",
+              "the data directory belongs to a cluster with %s = %s, and the configuration says "
+              "%s: use the configuration that belongs to this directory. Only a new cluster can "
+              "have another value (see members.md)",
               what, stored, configured);
     return false;
 }
@@ -54,7 +54,7 @@ bool identity_is_readable (const identity_t *identity, char *why)
     if (CAPABILITIES_LACKING (CAPABILITIES_KNOWN, identity->used) == 0)
         return true;
     snprintf (why, LIMIT_SENTENCE_BYTES,
-              "the data folder has keys in the format of a newer release: start that release");
+              "the data directory has keys in the format of a newer release: start that release");
     return false;
 }
 
@@ -77,9 +77,9 @@ bool identity_agrees (const identity_t *identity, const settings_t *settings, ch
                                   settings->partitions);
     if (!identity_takes_n (identity, settings->n)) {
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "the data folder belongs to a cluster with cluster/n = %u, and the configuration "
-                  "says %u: use the folder's own configuration. To change n, start the node, and "
-                  "run `cartwheel replicas %u`",
+                  "the data directory belongs to a cluster with cluster/n = %u, and the "
+                  "configuration says %u: use the configuration that belongs to this directory. To "
+                  "change n, start the node, and run `cartwheel replicas %u`",
                   identity->n, settings->n, settings->n);
         return false;
     }

@@ -3,9 +3,9 @@
 
 #include "actors/gossip/hello.h"
 
-#define ADVICE                                                                                   \
-    ", so its salvaged records could bring deleted keys back; move its data folder aside, keep " \
-    "it (`cartwheeld --export` reads the old keys), and start again"
+#define ADVICE                                                                                 \
+    ", so its salvaged records could bring deleted keys back; move its data directory aside, " \
+    "keep it (`cartwheeld --export` reads the old keys), and start again"
 
 static const char s_removed[] = "a node of this name was removed from the cluster" ADVICE;
 static const char s_unknown[] = "the cluster has no member of this node's name" ADVICE;

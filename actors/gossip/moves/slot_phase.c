@@ -203,7 +203,7 @@ void slot_phase_beat (gossip_t *self)
         }
     self->doubt.copy = false;
     effects_merged (EFFECTS (self),
-                    "the restored data folder has merged with the other replicas, and "
+                    "the restored data directory has merged with the other replicas, and "
                     "takes part in conditional writes again");
 }
 

@@ -18,7 +18,7 @@ int audit_begin (replica_t *self)
     int rc = summary_open (&self->summary, records, self->settings.summary_bytes);
     if (records->counted)
         effects_log (EFFECTS (self), LEVEL_INFO,
-                     "the folder's summary has %llu keys and %llu tombstones",
+                     "the data directory's summary has %llu keys and %llu tombstones",
                      (unsigned long long) records->keys, (unsigned long long) records->tombstones);
     return rc;
 }
@@ -42,8 +42,8 @@ static int s_count (replica_t *self)
         (*told_us != 0 && self->now_us - *told_us < PROGRESS_US))
         return rc;
     effects_log (EFFECTS (self), LEVEL_NOTICE,
-                 "counting the keys, because the folder has no summary of them: %u %% done; other "
-                 "nodes cannot repair from this one until that is finished",
+                 "counting the keys, because the data directory has no summary of them: %u %% "
+                 "done; other nodes cannot repair from this one until that is finished",
                  census_percent (records));
     *told_us = self->now_us;
     return rc;

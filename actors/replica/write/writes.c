@@ -64,7 +64,7 @@ void writes_check_actors (replica_t *self, uint32_t partition, const context_t *
         effects_log (EFFECTS (self), LEVEL_WARNING,
                      "a client has seen writes of this node that are missing from its disk; if the "
                      "machine was reverted to a snapshot, and members that are up have all its "
-                     "keys, move the data folder aside, keep it, and restart the node");
+                     "keys, move the data directory aside, keep it, and restart the node");
 }
 
 uint64_t writes_time_ms (const replica_t *self, const event_t *event)

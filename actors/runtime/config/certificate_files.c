@@ -27,12 +27,12 @@ int certificate_files_own (const config_t *config, certificate_t *own, char *why
                   path, errno == EINVAL ? "it is not a certificate" : strerror (errno),
                   errno == EACCES ? "it has to belong to the user that the node runs as"
                                   : "`cartwheel keygen NAME` makes NAME.cert and NAME.cert_secret; "
-                                    "keep them in one folder");
+                                    "keep them in one directory");
     else if (!own->has_secret_key)
         snprintf (why, LIMIT_SENTENCE_BYTES,
                   "security/certificate: %.512s has no secret key, and there is no file of this "
                   "name with " SECRET
-                  " appended; keep both files of `cartwheel keygen` in one folder",
+                  " appended; keep both files of `cartwheel keygen` in one directory",
                   path);
     else if (shared)
         snprintf (why, LIMIT_SENTENCE_BYTES,
@@ -62,8 +62,8 @@ static void s_add (const char *folder, const char *name, const char *setting,
               length > 0 && folder[length - 1] == '/' ? "" : "/", name);
     if (certificate_load (path, &certificate, &shared) != 0) {
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "%s: %.512s is ignored: %s; the folder is for public certificates, as `cartwheel "
-                  "keygen` makes them",
+                  "%s: %.512s is ignored: %s; this directory is for public certificates, as "
+                  "`cartwheel keygen` makes them",
                   setting, path, errno == EINVAL ? "it is not a certificate" : strerror (errno));
         return;
     }
@@ -82,8 +82,8 @@ static int s_folder (const char *folder, const char *setting, const public_key_l
     if (!listing) {
         bool empty = errno == ENOENT && known->count == 0;
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "%s: cannot read %.512s: %s; create this folder, and put the public certificates "
-                  "that may connect into it",
+                  "%s: cannot read %.512s: %s; create this directory, and put the public "
+                  "certificates that may connect into it",
                   setting, folder, strerror (errno));
         return empty ? 0 : -1;
     }

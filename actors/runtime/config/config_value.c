@@ -58,7 +58,8 @@ static char *s_right (const config_table_row_t *row, char *right)
                   LIMIT_NAME_BYTES);
         break;
     case VALUE_PATH:
-        snprintf (right, LIMIT_SENTENCE_BYTES, "a path, absolute or relative to the file's folder");
+        snprintf (right, LIMIT_SENTENCE_BYTES,
+                  "a path, absolute or relative to the file's directory");
         break;
     case VALUE_LISTEN:
         snprintf (right, LIMIT_SENTENCE_BYTES, "an address and a port of this machine, such as %s",

@@ -94,7 +94,7 @@ static int s_check_folder (const config_t *config, char *why)
     snprintf (
         why, LIMIT_SENTENCE_BYTES,
         "node/data: the disk of %.512s has %llu MB free, and a node refuses writes below %llu "
-        "MB; choose a folder on a larger one",
+        "MB; choose a directory on a larger disk",
         config->data, (unsigned long long) (free_bytes >> 20), reserve >> 20);
     return -1;
 }

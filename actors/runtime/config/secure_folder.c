@@ -64,7 +64,7 @@ static void s_add (const char *folder, const user_row_list_t *rows, bool creates
         char text[LIMIT_SENTENCE_BYTES];
         snprintf (text, sizeof text,
                   "cannot write %.512s/" FOLDER_SECURED ": %s; correct that, and restart the node, "
-                  "or a salvage may forget that the folder is secure",
+                  "or a salvage may forget that the data directory is secure",
                   folder, folder_strerror (folder, errno));
         log_write (log, "main", LEVEL_ERROR, text);
     }
@@ -86,7 +86,7 @@ void secure_folder_forget (const char *folder, const log_t *log)
     char path[PATH_MAX];
     if (folder_path (folder, FOLDER_SECURED, path) == 0 && unlink (path) == 0)
         log_write (log, "main", LEVEL_WARNING,
-                   "security/curve = no: the data folder was served with certificates, and now "
+                   "security/curve = no: the data directory was served with certificates, and now "
                    "anyone who reaches this node can read and write it");
 }
 
@@ -157,18 +157,18 @@ int secure_folder_check (const config_t *config, const secrets_t *secrets, user_
     bool open = served->kind == SECRET_OPEN;
     if (open && s_is_secure (stored))
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "the data folder belongs to a secure cluster, and is never served openly; put "
+                  "the data directory belongs to a secure cluster, and is never served openly; put "
                   "the secret into %.512s or " SECRET_VARIABLE "%s",
                   config->secret, served == &secrets->former ? ", without the line `open`" : "");
     else if (open && marked && !config->curve_given)
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "the data folder was served with certificates; start with --set "
+                  "the data directory was served with certificates; start with --set "
                   "security/curve=yes and the same certificates, or with --set security/curve=no "
                   "to let anyone read and write it");
     else if (config->secret_named && secrets->current.kind == SECRET_NONE && stored->count > 0)
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "security/secret: %.512s does not exist, but the data folder has had a secret; "
-                  "put the cluster's secret there",
+                  "security/secret: %.512s does not exist, but the data directory has had a "
+                  "secret; put the cluster's secret there",
                   config->secret);
     else if (s_has_ended (stored, served) || s_has_ended (stored, &secrets->current))
         snprintf (why, LIMIT_SENTENCE_BYTES,

@@ -61,7 +61,8 @@ static int s_check_asides (const config_t *config, char *why)
         return 0;
     return s_refuse (why,
                      "the store was already replaced %d times, and failed again: %.600s; check the "
-                     "disk, then move the folders " FOLDER_ASIDE "* out of %.200s and start again",
+                     "disk, then move the quarantined directories " FOLDER_ASIDE
+                     "* out of %.200s and start again",
                      ASIDES_MAX, why, config->data);
 }
 
@@ -149,7 +150,7 @@ static int s_plan (salvage_work_t *self, char *why)
     if (rc == STORE_OK || !self->copy.rows)
         return 0;
     return s_refuse (why,
-                     "the folder `%.300s` is damaged, or of another version: its cluster "
+                     "the directory `%.300s` is damaged, or of another version: its cluster "
                      "metadata cannot be read; " ADVICE_EXPORT,
                      self->config->data);
 }
@@ -163,9 +164,9 @@ static int s_check_plan (salvage_work_t *self, bool accept_loss, char *why)
         (salvage_lost_keys (&self->report) || salvage_lost_rows (&self->report)))
         return s_refuse (
             why,
-            "the folder `%.200s` is damaged, and this node knows of no other copy: %.400s; to "
+            "the directory `%.200s` is damaged, and this node knows of no other copy: %.400s; to "
             "continue with the intact keys, run `cartwheeld --salvage` with this node's "
-            "configuration and start again, or move the folder aside and restore a backup%s",
+            "configuration and start again, or move the directory aside and restore a backup%s",
             folder, self->found,
             self->others || self->listed
                 ? ""
@@ -174,12 +175,13 @@ static int s_check_plan (salvage_work_t *self, bool accept_loss, char *why)
     uint64_t needed =
         salvage_copy_bytes (&self->copy, self->report.bytes) + LIMIT_DISK_RESERVE_BYTES;
     if (free_bytes < needed)
-        return s_refuse (why,
-                         "the folder `%.200s` is damaged: %.400s; a salvage needs %" PRIu64
-                         " MB free, and the disk has %" PRIu64 " MB: make room, or move the folder "
-                         "to another disk%s; there " ADVICE_EXPORT,
-                         folder, self->found, needed >> 20, free_bytes >> 20,
-                         self->shared ? " and start with an empty one" : "");
+        return s_refuse (
+            why,
+            "the directory `%.200s` is damaged: %.400s; a salvage needs %" PRIu64
+            " MB free, and the disk has %" PRIu64
+            " MB: make room, or move the directory to another disk%s; there " ADVICE_EXPORT,
+            folder, self->found, needed >> 20, free_bytes >> 20,
+            self->shared ? " and start with an empty one" : "");
     return 0;
 }
 
@@ -193,7 +195,7 @@ static int s_write_store (salvage_work_t *self, char *why)
     if (result == 0)
         return 0;
     folder_delete (path);
-    return s_refuse (why, "the folder `%.200s` is %s, and its salvage failed: %.600s; %s",
+    return s_refuse (why, "the directory `%.200s` is %s, and its salvage failed: %.600s; %s",
                      config->data, self->copy.cutoff_ms > 0 ? "an older copy" : "damaged", why,
                      ADVICE_EXPORT);
 }
@@ -231,7 +233,7 @@ static int s_salvage (salvage_work_t *self, bool accept_loss, char *why)
     s_describe (self);
     int result = 0;
     if (!self->copy.from)
-        result = s_refuse (why, "the folder `%.200s` is damaged: %.600s; %s", config->data, why,
+        result = s_refuse (why, "the directory `%.200s` is damaged: %.600s; %s", config->data, why,
                            ADVICE_EXPORT);
     else if (self->copy.cutoff_ms == 0)
         result = s_check_plan (self, accept_loss, why);
@@ -241,7 +243,7 @@ static int s_salvage (salvage_work_t *self, bool accept_loss, char *why)
     }
     char fate[LIMIT_SENTENCE_BYTES]; /* After a mount, overlay_read has missed pages. */
     if (result == 0 && folder_pin_check (&config->pin, fate) != FOLDER_IN_PLACE)
-        result = s_refuse (why, "the folder `%.300s` %.400s, so its salvage was given up",
+        result = s_refuse (why, "the directory `%.300s` %.400s, so its salvage was given up",
                            config->data, fate);
     if (result == 0 && self->others &&
         former_members_write (config->data, self->copy.from, &config->settings,
@@ -305,8 +307,8 @@ static void s_check_aside_space (const config_t *config, const log_t *log)
         return;
     snprintf (text, sizeof text,
               "the disk has %llu MB free, and may need %llu MB to fetch all data again: move the "
-              "folders " FOLDER_ASIDE "* in %.200s to another disk%s, or this node will have to "
-              "stop halfway",
+              "quarantined directories " FOLDER_ASIDE
+              "* in %.200s to another disk%s, or this node will have to stop halfway",
               (unsigned long long) (free_bytes >> 20), (unsigned long long) ((bytes + kept) >> 20),
               config->data, free_bytes > kept ? "" : ", and make further room");
     log_write (log, "main", LEVEL_ERROR, text);

@@ -189,7 +189,7 @@ def _condition(if_unchanged: Optional[bytes], again: bool) -> Map:
     """The empty tag of a plain reply is refused: it must not make a write unconditional."""
     tag, resent = _opaque(if_unchanged, "if_unchanged"), flag(again, "again")
     if (tag is not None or resent) and len(tag or b"") != TAG_BYTES:
-        raise ValueError("if_unchanged: the tag of a decided get or a conditional write is wanted")
+        raise ValueError("if_unchanged: the tag of a linearizable get (`decided`) or a conditional write is wanted")
     return {"if_unchanged": tag, "again": resent}
 
 

@@ -113,7 +113,7 @@ backup: # the continuous backup, in /backup/keys on the claim NAME-backup
   # Further containers, such as one that ships the backup. The claim is the volume `backup`.
   extraContainers: []
   extraVolumes: []
-  extraVolumeMounts: [] # of the follower's container
+  extraVolumeMounts: [] # of the backup's container
 
 prometheus: # These need the Prometheus Operator.
   monitors: false # The dashboard has the nodes' metrics, so it then runs; it shows keys only with web.enabled.

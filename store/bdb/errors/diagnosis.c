@@ -27,9 +27,8 @@ static const char s_restore[] =
     "save its intact keys with `cartwheeld --export`, or move it aside and restore a backup";
 static const char s_look[] =
     "check the disk, and start again; if only some blocks are bad, `cartwheeld --salvage` keeps "
-    "the other keys; "
-    "otherwise move the folder aside, and keep it; then restore a backup, or start with an empty "
-    "one if other nodes have copies";
+    "the other keys; otherwise move the directory aside, and keep it; then restore a backup, or "
+    "start with an empty one if other nodes have copies";
 static const char s_page[] = "is damaged: a page is corrupt";
 static const char s_log[] = "is damaged: its log is corrupt";
 static const char s_space[] = "free some space and start again; no acknowledged write is lost";
@@ -38,23 +37,23 @@ static const char s_rights[] = "give the user that runs this node the right to r
 static const diagnosis_t s_causes[] = {
     {DIAGNOSIS_GONE, NULL, "or a file in it was deleted, moved or replaced while the node ran",
      "put it back or restore a backup, and start again; if other nodes have copies, they fill an "
-     "empty folder"},
+     "empty directory"},
     {DIAGNOSIS_SETTING, NULL, "is not served, because a setting of Berkeley DB is unsafe",
-     "if the folder has a file DB_CONFIG, remove that setting from it; otherwise use the Berkeley "
-     "DB 5.3 of your distribution"},
+     "if the directory has a file DB_CONFIG, remove that setting from it; otherwise use the "
+     "Berkeley DB 5.3 of your distribution"},
     {DIAGNOSIS_CACHED, NULL, "has pages in the kernel's cache that its disk failed to write",
      "end the programs that map or lock its files, or mount the disk anew, and start again"},
     {DIAGNOSIS_THREADS, NULL, "is not opened, because no thread can be started",
      THREAD_LIMIT_ADVICE},
     {EWOULDBLOCK, NULL, "is in use by another cartwheeld",
-     "stop that one first, or give this node a folder of its own (node/data)"},
+     "stop that one first, or give this node a data directory of its own (node/data)"},
     {ENOSPC, "No space left", "is on a disk that has no space left", s_space},
     {EDQUOT, "Disk quota exceeded", "has used up its disk quota", s_space},
     {EROFS, "Read-only file system", "is on a read-only file system",
      "find the cause in the system's log, and remount it for writing"},
     {EIO, "Input/output error", "is on a disk that failed to read or write", s_look},
     {EFBIG, "File too large", "has a file that may not grow further",
-     "raise the limit on file sizes (ulimit -f), or move the folder to another file system"},
+     "raise the limit on file sizes (ulimit -f), or move the directory to another file system"},
     {EMFILE, "Too many open files", "could not be read: too many files are open",
      "raise the limit on open files (ulimit -n)"},
     {EACCES, "Permission denied", "is not accessible to this user", s_rights},
@@ -102,11 +101,11 @@ static const diagnosis_t s_none = {
 static const diagnosis_t s_inodes = {
     0, NULL, "is on a disk that has no inodes left",
     "delete other files there (see `df -i`), and start again; no acknowledged write is lost"};
-static const diagnosis_t s_file = {0, NULL, "is not a folder", "correct node/data"};
+static const diagnosis_t s_file = {0, NULL, "is not a directory", "correct node/data"};
 static const diagnosis_t s_other = {
     0, NULL, "could not be used",
     "start again, which runs recovery; if the error returns, run "
-    "`cartwheeld --salvage`, or move the folder aside and restore a backup"};
+    "`cartwheeld --salvage`, or move the directory aside and restore a backup"};
 
 static const diagnosis_t s_unreadable = {0, NULL, "is damaged: it cannot be read", s_restore};
 
@@ -164,7 +163,7 @@ bool diagnosis_explain (char *sentence, const char *folder, const char *doing, i
     error = error == DIAGNOSIS_GONE ? ENOENT : error == DIAGNOSIS_SETTING ? EINVAL : error;
     error = error == DIAGNOSIS_CACHED ? EIO : error == DIAGNOSIS_THREADS ? EAGAIN : error;
     snprintf (sentence, LIMIT_SENTENCE_BYTES,
-              "the folder `%.300s` %s; %s (error while %s: %s%s%.400s)", folder, cause->what,
+              "the directory `%.300s` %s; %s (error while %s: %s%s%.400s)", folder, cause->what,
               cause->remedy, doing, db_strerror (error), db_message[0] ? "; " : "", db_message);
     return damage != NULL;
 }

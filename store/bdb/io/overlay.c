@@ -189,7 +189,7 @@ int overlay_open (overlay_t *self, const char *folder, char *why)
         return 0;
     snprintf (why, LIMIT_SENTENCE_BYTES,
               "%.300s cannot be examined: %s; its log is copied to %.300s for that, and $TMPDIR "
-              "may name another folder",
+              "may name another directory",
               folder, folder_strerror (tmp, error), path);
     return -1;
 }

@@ -64,7 +64,7 @@ bool copy_on_write_warning (const char *folder, char *sentence)
         "the files in %.512s are copied on write, so deletes on a full disk can end this node; %s",
         folder,
         s_kind (folder) == KIND_BTRFS
-            ? "to turn that off, stop the node, run `chattr +C` on a new folder, copy the files "
+            ? "to turn that off, stop the node, run `chattr +C` on a new directory, copy the files "
               "there with `cp -a --reflink=never`, and put it in place of this one"
             : "do not let the disk fill");
     return true;

@@ -426,7 +426,7 @@ static void s_make_folder (struct backup *self, bool *made)
     if ((!*made && errno != EEXIST) || folder_pin_open (&self->target, self->folder) != 0 ||
         !realpath (self->target.path, to) || !realpath (self->source->folder, from)) {
         s_refuse (self, STATUS_BAD_REQUEST,
-                  "folder: %.512s cannot be created: %s; its parent folder must exist, and the "
+                  "folder: %.512s cannot be created: %s; its parent directory must exist, and the "
                   "node's user must be able to write there",
                   self->folder, folder_strerror (self->folder, errno));
         return;
@@ -434,14 +434,15 @@ static void s_make_folder (struct backup *self, bool *made)
     size_t size = strlen (from);
     if (strncmp (from, to, size) == 0 && (to[size] == '/' || to[size] == '\0'))
         s_refuse (self, STATUS_BAD_REQUEST,
-                  "folder: %.512s is in this node's data folder; choose one outside", self->folder);
+                  "folder: %.512s is in this node's data directory; choose one outside",
+                  self->folder);
     else if (access (self->target.path, R_OK) != 0)
         s_refuse (self, STATUS_BAD_REQUEST,
                   "folder: %.512s cannot be read: %s; make this node's user its owner",
                   self->folder, strerror (errno));
     else if (!folder_empty (self->target.path))
         s_refuse (self, STATUS_BAD_REQUEST,
-                  "folder: %.512s is not empty; name an empty or new folder for the backup",
+                  "folder: %.512s is not empty; name an empty or new directory for the backup",
                   self->folder);
 }
 

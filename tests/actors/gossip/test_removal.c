@@ -363,7 +363,7 @@ Test (removal, who_comes_back_is_told_and_ends)
     mesh_start (&mesh, 3);
     mesh_run (&mesh, 3 * SECOND);
     cr_assert_not (mesh.nodes[3].up);
-    cr_assert_not_null (strstr (mesh.nodes[3].halted, "move its data folder aside"));
+    cr_assert_not_null (strstr (mesh.nodes[3].halted, "move its data directory aside"));
     cr_assert_eq (mesh.nodes[3].asides, 0);
     bool refused = false;
     for (size_t i = 0; i < 3; i++)

@@ -158,7 +158,7 @@ Test (restored_folder, where_nobody_else_has_a_copy_an_older_one_is_used)
     cr_assert_eq (mesh.nodes[1].asides, 0);
     cr_assert_eq (rig_count (&mesh, 0, id, SLOT_REBUILD), slots);
     cr_assert_eq (mesh_ring (&mesh, 1)->identity.boots, boots + 1);
-    cr_assert (mesh_said (&mesh, 1, "error: the data folder is an older copy"));
+    cr_assert (mesh_said (&mesh, 1, "error: the data directory is an older copy"));
     mesh_close (&mesh);
 }
 

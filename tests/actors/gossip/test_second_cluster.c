@@ -45,7 +45,7 @@ Test (second_cluster, all_nodes_report_it_until_the_member_is_removed_or_the_occ
             cr_assert (mesh_said (&mesh, i, "node4 has the address of a member of the cluster"));
             cr_assert (mesh_said (&mesh, i, "node4 (tcp://n4:3) is in cluster "));
             cr_assert (mesh_said (&mesh, i, i < OCCUPANT ? "3 of 4 nodes" : "2 of 2 nodes"));
-            cr_assert (mesh_said (&mesh, i, "find your case in members.md"));
+            cr_assert (mesh_said (&mesh, i, "find your case in recovery.md"));
             cr_assert_not (mesh_said (&mesh, i, "merge"), "%s", mesh.nodes[i].log);
         }
         if (stops)

@@ -17,7 +17,7 @@ Test (disk_space, what_was_moved_aside_is_named_when_it_is_in_the_way)
     host->host_stats.aside = 5 << 20;
     drive_message (&rig.drive, 0, ROLE_MONITOR, host);
     effect_t *log = drive_effect (&rig.drive, EFFECT_LOG);
-    cr_assert_not_null (strstr (log->text, "aside-* in the data folder take 5 MB: move them"));
+    cr_assert_not_null (strstr (log->text, "(aside-* in the data directory) take 5 MB: move them"));
     rig_close (&rig);
 }
 

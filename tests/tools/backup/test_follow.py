@@ -129,7 +129,7 @@ class Following(Case):
         refused("add --undo", "end", "cart")
         refused("is not empty", "end", "--undo", follower.path)
         file = max(follower.path.iterdir(), key=lambda path: path.stat().st_size)
-        self.assertIn("import its folder", self.command(node, "import", file, status=REFUSED).err)
+        self.assertIn("import its directory", self.command(node, "import", file, status=REFUSED).err)
         for why, harm in ("is damaged", lambda: flip_bit(file, 100)), ("is missing", file.unlink):
             harm()
             self.assertEqual(refused(why, "end", *undo), [first["to"]])
@@ -230,7 +230,7 @@ class Following(Case):
             return json.loads(self.command(node, "status", "--json", "--check").out)["followers"]
         self.assertEqual(next(self.begin(node, "watch", "--ready").stdout), b'{"ready":true}\n')
         self.assertEqual(followers(), [])
-        self.assertRegex(self.command(node, "status", "--check").out, rb"(?s)^healthy: .*\nbackup: no follower")
+        self.assertRegex(self.command(node, "status", "--check").out, rb"(?s)^healthy: .*\nbackup: no continuous backup")
         self.assertIn("folder", node.client.op("changes", name="shop")["message"])
         follower = self.enterContext(Follower([node], "--label", "shop"))
         row = wait_for(lambda: [row for row in followers() if "lag" in row], "the follower's report", 60)[0]

@@ -66,7 +66,7 @@ Test (usage, options_that_exclude_each_other)
         {"import folder --at noon", "--at needs..."},
         {"import folder --at end --csv", "...require --output"},
         {"import folder --at end --output file --merge", "--output changes no cluster..."},
-        {"import folder --verify --database 3", "--verify checks the whole folder..."},
+        {"import folder --verify --database 3", "--verify checks the whole backup..."},
         {"import file --list", "...require --at"},
     };
     CASES_RUN (cases, command_line_check);

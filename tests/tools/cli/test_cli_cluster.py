@@ -120,7 +120,7 @@ class Commands(ClusterCase):
         self.assertRegex(ran.err, r"warning: fewer members")
         self.assertEqual(ran.out, b"it has left the cluster, and can be stopped; 1 member remains\n")
         self.assertRegex(self.run_on(second, "status").out, rb"\Anode2 has left cluster test: it can be stopped")
-        self.assertIn("move its data folder aside", self.run_on(second, "join", first.gossip, status=REFUSED).err)
+        self.assertIn("move its data directory aside", self.run_on(second, "join", first.gossip, status=REFUSED).err)
         cluster.wait_ready([first], members=["node1"])
         self.assertEqual(self.run_on(first, "get", "k", "--r", "1").out, b"v\n")
         self.assertRegex(self.run_on(first, "status").out, rb"\Aunavailable: no key can be read or written; degraded: cluster test has 1 member, but a read needs 2 and a write 2: ")

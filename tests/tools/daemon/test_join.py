@@ -153,7 +153,7 @@ class Join(Machines):
     def test_several_on_one_machine_at_once(self):
         one, = self.machines(1)
         one.start("--listen", "localhost", *SMALL)
-        self.refused(one, 1, "--set node/data=FOLDER", "--join", "localhost")
+        self.refused(one, 1, "--set node/data=DIRECTORY", "--join", "localhost")
         for name in "node2", "node3":
             other = Machine(self, one.host)
             other.environment = one.environment
@@ -243,7 +243,7 @@ class Environment(Machines):
     def test_no_home(self):
         one, = self.machines(1)
         one.environment = {}
-        self.refused(one, 2, "--set node/data=FOLDER")
+        self.refused(one, 2, "--set node/data=DIRECTORY")
         one.start("--set", "node/data=volume", "--set", "node/name=mine", *SMALL)
         one.command("put", "cart", "milk")
         self.assertEqual((one.home / "volume").stat().st_mode & 0o007, 0)

@@ -77,7 +77,7 @@ class Processes(Case):
         for options, wanted in (((), 1), (("--service",), 78)):
             status, _, said = harness.run("--config", node.config, *options)
             self.assertEqual(status, wanted, said)
-            self.assertRegex(said.splitlines()[-1], "^cartwheeld: the data folder belongs to node node1,")
+            self.assertRegex(said.splitlines()[-1], "^cartwheeld: the data directory belongs to node node1,")
 
     def test_a_shard_without_a_store_restarts_after_its_folder_was_deleted(self):
         node = self.make(2, settings={"store/engine": "memory"})

@@ -225,7 +225,7 @@ int backup_folder_open (backup_folder_t *self, const char *path)
             if (s_check_all (self) || listings == 2)
                 return 0;
     }
-    snprintf (self->why, sizeof self->why, "the folder %.512s cannot be read: %s", path,
+    snprintf (self->why, sizeof self->why, "the directory %.512s cannot be read: %s", path,
               strerror (errno));
     return -1;
 }

@@ -225,7 +225,8 @@ command_exit_t backup_users_restore (const options_t *options, cw_client_t *clie
         return COMMAND_REFUSED;
     }
     if (!filed.path) {
-        command_say ("the backup has no users; its follower needs a token made with --operator");
+        command_say (
+            "the backup has no users; its backup process needs a token made with --operator");
         return COMMAND_DONE;
     }
     command_exit_t result = s_read_table (&answer, &present);

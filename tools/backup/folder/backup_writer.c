@@ -31,7 +31,7 @@ static int s_note (backup_writer_t *self, int rc)
 static int s_fail (backup_writer_t *self)
 {
     s_note (self, -1);
-    snprintf (self->why, sizeof self->why, "the folder %.512s cannot be written: %s", self->path,
+    snprintf (self->why, sizeof self->why, "the directory %.512s cannot be written: %s", self->path,
               errno == EWOULDBLOCK ? "another process has locked it"
                                    : folder_strerror (self->path, errno));
     folder_pin_reveal (&self->pin, self->why);
@@ -203,10 +203,10 @@ int backup_writer_commit (backup_writer_t *self)
 {
     char fate[LIMIT_SENTENCE_BYTES];
     if (folder_pin_check (&self->pin, fate) != FOLDER_IN_PLACE) {
-        snprintf (
-            self->why, sizeof self->why,
-            "the folder %.400s cannot be written: it %.400s; nothing was written to another folder",
-            self->pin.name, fate);
+        snprintf (self->why, sizeof self->why,
+                  "the directory %.400s cannot be written: it %.400s; nothing was written to "
+                  "another directory",
+                  self->pin.name, fate);
         self->disk_full = false;
         return -1;
     }

@@ -254,7 +254,7 @@ static void s_note_time (follow_export_t *self)
     bool behind = s_clock_max_ms (&self->clock) + BEHIND_MS < round->ended;
     if (behind && !self->behind)
         command_say ("warning: the backup's last file is dated in the future, so new rounds can be "
-                     "restored only with --at end; set the clock, or choose a new folder");
+                     "restored only with --at end; set the clock, or choose a new directory");
     self->behind = behind;
     if (round->whole || behind)
         self->complete_ms = behind ? 0 : round->began;
@@ -351,7 +351,7 @@ static bool s_resume (follow_export_t *self)
         return false;
     }
     if (folder.tip && folder.tip->rounds.undo) {
-        command_say ("%s is an undo folder; choose a new folder", writer->pin.name);
+        command_say ("%s was written by --undo; choose a new directory", writer->pin.name);
         return false;
     }
     s_load (self, &folder);

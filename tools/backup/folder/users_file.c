@@ -115,7 +115,7 @@ static int s_load (users_file_t *self, const char *folder, const char *stem, boo
     struct dirent **entries;
     int count = scandir (folder, &entries, s_is_ours, alphasort), rc = 0;
     if (count < 0) {
-        snprintf (why, LIMIT_SENTENCE_BYTES, "the folder %.512s cannot be read: %s", folder,
+        snprintf (why, LIMIT_SENTENCE_BYTES, "the directory %.512s cannot be read: %s", folder,
                   strerror (errno));
         return -1;
     }

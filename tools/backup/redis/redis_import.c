@@ -20,7 +20,7 @@ const char *redis_import_check (const options_t *options)
     const char *url = options_text (options, "--redis"), *wrong = redis_move_check (options);
     if (wrong && url && strstr (url, ".rdb"))
         return "--redis needs a running Redis; load an RDB file with `redis-server --port 6390 "
-               "--dir FOLDER --dbfilename FILE --save ''`, and give 127.0.0.1:6390";
+               "--dir DIRECTORY --dbfilename FILE --save ''`, and give 127.0.0.1:6390";
     if (wrong || !url)
         return wrong;
     if (options_given (options, "--verify") && options_given (options, "--dry-run"))

@@ -69,10 +69,10 @@ const char *moment_import_check (const options_t *options)
     if (s_has_any (options, foreign))
         return "a continuous backup cannot be used with --redis, or with options that read text";
     if (options->count == 0)
-        return "missing FOLDER";
+        return "missing DIRECTORY";
     if (options_given (options, "--verify"))
         return options->count > 1 || s_has_any (options, narrowing)
-                   ? "--verify checks the whole folder, so it takes no --at, --prefix, KEY or "
+                   ? "--verify checks the whole backup, so it takes no --at, --prefix, KEY or "
                      "other option of an import"
                    : NULL;
     const char *wrong = s_check_output (options);
@@ -110,8 +110,8 @@ static void s_tell_damaged (moment_import_t *self, const backup_file_t *file)
     if (!file || file->rounds.damaged == 0)
         return;
     AUTO_FREE char *keys = print_count (file->rounds.damaged, "key");
-    command_say ("warning: no node could read %s, which the follower's log names; the backup has "
-                 "an older state of each, or none",
+    command_say ("warning: no node could read %s, which the log of the backup process names; the "
+                 "backup has an older state of each, or none",
                  keys);
     json_object_set_new (self->report, "damaged", json_integer ((json_int_t) file->rounds.damaged));
 }
@@ -234,13 +234,13 @@ static void s_tell_moment (const moment_import_t *self, const char *ended, const
                  age);
     if (self->time_ms == UINT64_MAX)
         fprintf (stderr,
-                 "%s ends there; if you expected a later moment, its follower has stopped "
+                 "%s ends there; if you expected a later moment, its backup process has stopped "
                  "or its newest files are missing\n",
                  self->folder.path);
     /* Backups of 0.6.0 date the rounds by the follower's own clock. */
     if (self->newest_hlc > hlc_at (self->moment->rounds.ended + AHEAD_MS, 0))
         command_say ("warning: the moment has writes with later times than its own, so the clock "
-                     "of the follower or of a node was wrong; check the result");
+                     "of the backup process or of a node was wrong; check the result");
     if (!self->moment->rounds.whole)
         command_say ("warning: the backup ends in a gap, so it has only some writes after %s",
                      began);
@@ -339,7 +339,8 @@ static command_exit_t s_find_moment (moment_import_t *self)
                                 self->time_ms, self->report))
         return COMMAND_REFUSED;
     if (self->folder.tip && self->folder.tip->rounds.undo && self->time_ms != UINT64_MAX) {
-        command_say ("%s is an undo folder, which has one moment; use --at end", self->folder.path);
+        command_say ("%s was written by --undo, so it has only one restore point; use --at end",
+                     self->folder.path);
         return COMMAND_REFUSED;
     }
     self->moment = options_given (self->options, "--skip-damaged")

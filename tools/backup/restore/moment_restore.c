@@ -247,16 +247,17 @@ command_exit_t moment_restore_run (moment_import_t *self, cw_client_t *client)
     s_warn_of_other_cluster (self);
     if (s_is_unsaved (self) && self->listed + self->rollback.counts.present > 0) {
         command_say ("the cluster has selected keys, so nothing was changed; add --merge to bring "
-                     "back only what it lacks, or add --undo NEW_FOLDER to replace them, and to "
+                     "back only what it lacks, or add --undo NEW_DIRECTORY to replace them, and to "
                      "delete later keys");
         return COMMAND_REFUSED;
     }
     command_exit_t result = s_roll_back (self, dry ? ROLLBACK_DRY : ROLLBACK_WRITE);
     s_tell (self, dry);
     if (result != COMMAND_DONE && !dry)
-        command_say (self->rollback.merges
-                         ? "the import stopped early; it is safe to run it again"
-                         : "the import stopped early; run it again, with a new folder for --undo");
+        command_say (
+            self->rollback.merges
+                ? "the import stopped early; it is safe to run it again"
+                : "the import stopped early; run it again, with a new directory for --undo");
     /* The users come last, so that no application sees half of its keys. */
     if (result == COMMAND_DONE && key_selection_is_all (&self->selection) &&
         !self->moment->rounds.undo)

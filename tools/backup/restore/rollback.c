@@ -124,7 +124,8 @@ static command_exit_t s_fail_survey (const rollback_t *self)
     const char *why = temp_file_strerror (errno);
     progress_bar_break (&self->progress);
     command_say (
-        "the temporary copy of the keys failed: %s; set TMPDIR to a folder with room for it", why);
+        "the temporary copy of the keys failed: %s; set TMPDIR to a directory with room for it",
+        why);
     return COMMAND_REFUSED;
 }
 
@@ -348,7 +349,7 @@ command_exit_t rollback_open (rollback_t *self, const options_t *options, cw_cli
                          .undo = {.path = undo, .rounds.undo = true},
                          .batch = memory_new (BATCH_COUNT, sizeof *self->batch)};
     if (undo && s_has_files (undo)) {
-        command_say ("%s is not empty; --undo needs a new folder", undo);
+        command_say ("%s is not empty; --undo needs a new directory", undo);
         return COMMAND_REFUSED;
     }
     AUTO (answer_clear) answer_t answer = {0};

@@ -234,9 +234,9 @@ static command_exit_t s_write (text_import_t *self)
             command_say ("%s skipped", bad);
     }
     if (entry_spool_error (self->spool)) {
-        command_say (
-            "the temporary copy of the input failed: %s; set TMPDIR to a folder with room for it",
-            temp_file_strerror (entry_spool_error (self->spool)));
+        command_say ("the temporary copy of the input failed: %s; set TMPDIR to a directory with "
+                     "room for it",
+                     temp_file_strerror (entry_spool_error (self->spool)));
         return COMMAND_REFUSED;
     }
     AUTO_FREE char *good =

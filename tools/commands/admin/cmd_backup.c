@@ -41,11 +41,11 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 
 const command_t command_backup = {
     .name = "backup",
-    .synopsis = "FOLDER",
+    .synopsis = "DIRECTORY",
     .summary = "Copy a running node's data directory",
     .help = "To back up a cluster, use `cartwheel export --follow` instead; see backups.md.\n\n"
-            "FOLDER is on the node's machine. It must be empty or not exist, and the node's user "
-            "must be able to create it. Give exactly one --node.\n\n"
+            "DIRECTORY is on the node's machine. It must be empty or not exist, and the node's "
+            "user must be able to create it. Give exactly one --node.\n\n"
             "To restore, stop the node, move its data directory aside, put the copy there, and "
             "start it. If other members have later writes of the node, it quarantines the copy and "
             "fetches its data from them.",

@@ -47,7 +47,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     char open_path[LIMIT_PATH_BYTES + 1], secret_path[LIMIT_PATH_BYTES + 1];
     char public_key[CERTIFICATE_KEY_CHARS + 1], secret_key[CERTIFICATE_KEY_CHARS + 1];
     if (!*name || strchr (name, '/') || name[0] == '.' || strlen (name) > LIMIT_NAME_BYTES - 16) {
-        command_say ("invalid name \"%s\"; use a file name without a folder, such as node1", name);
+        command_say ("invalid name \"%s\"; use a file name without a directory, such as node1",
+                     name);
         return COMMAND_USAGE;
     }
     if (zmq_curve_keypair (public_key, secret_key) != 0) {

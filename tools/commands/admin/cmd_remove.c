@@ -62,9 +62,10 @@ const command_t command_remove = {
     .help = "Remove a member only if it will never return; otherwise restart it. The other members "
             "rebuild its data from their replicas, and the command waits for that. Writes that "
             "only NODE stored (w = 1) are lost. The command is safe to repeat, but cannot be "
-            "undone: NODE may join again only with an empty data directory. Remove a node before "
-            "you start its replacement. NODE goes with all its shards. After `cartwheel spread`, "
-            "the name of a machine with several nodes stands for all of them.\n\n"
+            "undone: NODE may join again only with an empty data directory. A replacement with a "
+            "new name may start first, but stays `joining` until NODE is removed. NODE goes with "
+            "all its shards. After `cartwheel spread`, the name of a machine with several nodes "
+            "stands for all of them.\n\n"
             "If data would be lost, or reads or writes would fail, the command warns, and at a "
             "terminal asks for confirmation. In a script, a removal that loses data requires "
             "--lose-data.",

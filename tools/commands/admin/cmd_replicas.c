@@ -116,8 +116,8 @@ const command_t command_replicas = {
     .synopsis = "[N | REGION=N ...]",
     .summary = "Show or change the number of copies of each key",
     .help = "With N, from 1 to 7, the cluster adds or drops copies while clients go on. The quorum "
-            "w becomes a majority, and r half of N, rounded up. The command waits for that, also "
-            "while a member is down. It is safe to interrupt and to repeat.\n\n"
+            "w becomes a majority, and r half of N, rounded up. The command waits until each key "
+            "has N copies, even while a member is down. It is safe to interrupt and to repeat.\n\n"
             "If nodes set node/region, REGION=N gives a region N copies, or empties it with 0. "
             "With several regions, N is at most 3. Other regions keep their copies. A plain N is "
             "for each region that has copies.\n\n"

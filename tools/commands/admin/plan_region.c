@@ -131,7 +131,7 @@ static void s_print_cut (const options_t *options, const status_reply_t *view)
                          2);
     else if (copies > 0)
         puts ("\nRequests with quorum `each` would fail. No data would move or be lost.\nThe "
-              "regions would exchange their writes after the cut.");
+              "regions would exchange their writes when the network partition ends.");
 }
 
 command_exit_t plan_region_cut (const options_t *options, cw_client_t *client)

@@ -128,7 +128,7 @@ static const option_t s_options[] = {
     {"--field", "NAME", "delete only this field of the key", .non_empty = true, .once = true},
     {"--prefix", "PREFIX", .help = "delete all keys that begin with PREFIX; asks first",
      .once = true},
-    {"--undo", "FOLDER", "with --prefix, save the keys in this new directory first",
+    {"--undo", "DIRECTORY", "with --prefix, save the keys in this new directory first",
      .non_empty = true, .once = true},
     {"--yes", .help = "do not ask for confirmation"},
     {DECIDED_OPTION},

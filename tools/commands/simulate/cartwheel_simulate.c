@@ -32,9 +32,9 @@ static int s_add (const config_folder_t *folder, trial_order_t *order, trouble_t
         size_t size = strcspn (names[i], ",");
         found[i] = config_folder_find (folder, names[i], size);
         if (found[i] == folder->count) {
-            command_say (
-                "unknown node \"%.*s\": no configuration file in the folder sets node/name to it",
-                (int) size, names[i]);
+            command_say ("unknown node \"%.*s\": no configuration file in the directory sets "
+                         "node/name to it",
+                         (int) size, names[i]);
             return -1;
         }
     }
@@ -59,7 +59,7 @@ static int s_add_region (const config_folder_t *folder, trial_order_t *order, tr
         node++;
     if (node == folder->count) {
         command_say (
-            "unknown region \"%s\": no configuration file in the folder sets node/region to it",
+            "unknown region \"%s\": no configuration file in the directory sets node/region to it",
             name);
         return -1;
     }
@@ -110,7 +110,7 @@ static int s_check_replicas (const config_folder_t *folder, const trial_order_t 
     unsigned max = MAX_OF (order->replicas, first);
     if (order->replicas == 0 || max <= folder->count)
         return 0;
-    command_say ("--replicas needs %u nodes here, and the folder has %zu", max, folder->count);
+    command_say ("--replicas needs %u nodes here, and the directory has %zu", max, folder->count);
     return -1;
 }
 

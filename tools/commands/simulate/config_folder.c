@@ -37,7 +37,8 @@ static int s_list (config_folder_t *self, const char *path, size_t max)
         free (entries[i]);
     }
     if (count == 0)
-        command_say ("%s has no file NODE.cfg; config/three is an example of such a folder", path);
+        command_say ("%s has no file NODE.cfg; config/three is an example of such a directory",
+                     path);
     else if ((size_t) count > max)
         command_say ("%s has %d nodes, but at most %zu can be simulated", path, count, max);
     return count > 0 && (size_t) count <= max ? 0 : -1;

@@ -95,7 +95,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 }
 
 static const option_t s_options[] = {
-    {"--since", "TIME", .help = "show only requests since TIME: " EVENT_TIME_HELP},
+    {"--since", "TIME", .help = "show only what happened since TIME: " EVENT_TIME_HELP},
     {"--limit", "N", .help = "show the N slowest", .default_value = "20", .min = 1, .max = 1000000},
     {"--explain", .help = "also show what each replica did, and when"},
     {0},

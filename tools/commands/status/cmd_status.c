@@ -123,12 +123,12 @@ static warnings_t s_warn_of_asides (const replies_t *replies)
         const status_reply_t *status = &replies->items[i].status;
         if (status->asides == 0)
             continue;
-        AUTO_FREE char *folders = print_count (status->asides, "folder");
-        warnings_add (&warnings,
-                      print_format ("%.*s has set aside %s (aside-* in its data folder), which may "
-                                    "have writes that the cluster lacks; see "
-                                    "recovery.md#quarantined-data",
-                                    PRINT_RUN (status->node), folders));
+        warnings_add (
+            &warnings,
+            print_format ("%.*s has %u quarantined %s (aside-* in its data directory), which may "
+                          "have writes that the cluster lacks; see recovery.md#quarantined-data",
+                          PRINT_RUN (status->node), (unsigned) status->asides,
+                          status->asides == 1 ? "directory" : "directories"));
     }
     return warnings;
 }

@@ -238,7 +238,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 }
 
 static const option_t s_options[] = {
-    {"--since", "TIME", .help = "show only events since TIME: " EVENT_TIME_HELP},
+    {"--since", "TIME", .help = "show only what happened since TIME: " EVENT_TIME_HELP},
     {0},
 };
 

@@ -83,7 +83,8 @@ void follower_note_print (FILE *out, const replies_t *replies)
 {
     follower_status_list_t rows = follower_note_merge (replies);
     if (rows.count == 0 && s_are_reported (replies))
-        fputs ("backup: no follower; `cartwheel export --follow FOLDER` starts one\n", out);
+        fputs ("backup: no continuous backup; `cartwheel export --follow DIRECTORY` starts one\n",
+               out);
     for (size_t i = 0; i < rows.count; i++)
         s_print_row (out, &rows.items[i]);
     free (rows.items);

@@ -82,8 +82,8 @@ static const char *s_warn_of_patterns (gateway_status_list_t rows)
             continue;
         if (first && first->patterns != row->patterns)
             return "the Redis gateways differ in --relaxed or --exact, so one may merge writes "
-                   "that another decides; give all the same patterns; those of --sessions count as "
-                   "relaxed";
+                   "that another keeps linearizable; give all the same patterns; those of "
+                   "--sessions count as relaxed";
         first = row;
     }
     return NULL;

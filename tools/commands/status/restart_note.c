@@ -55,7 +55,7 @@ static void s_note_node (warnings_t *warnings, const status_reply_t *status)
         warnings_add (
             warnings,
             print_format ("%.*s has an old secret in CARTWHEEL_SECRET, so it would not start "
-                          "with an empty data folder; delete that variable, as in "
+                          "with an empty data directory; delete that variable, as in "
                           "/etc/cartwheel/node.env, and restart the node",
                           PRINT_RUN (status->node)));
 }

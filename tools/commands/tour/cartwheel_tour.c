@@ -27,7 +27,7 @@ static const char s_help[] =
     "  --file FILE           read records from FILE, separated by blank lines\n"
     "                        (default: the output of `apt-cache dumpavail`)\n"
     "  --wait SECONDS        time limit for the replicas to agree (default: 120)\n"
-    "  --data FOLDER         keep the nodes' data in this empty directory\n"
+    "  --data DIRECTORY      keep the nodes' data in this empty directory\n"
     "                        (default: a temporary one in $TMPDIR or /var/tmp)\n"
     "  --program CARTWHEELD  the node's program (default: the one beside this one)\n"
     "\n"

@@ -43,7 +43,8 @@ static int s_make_folder (data_folder_t *self, const tour_t *tour)
         }
         if (folder_empty (self->path))
             return 0;
-        tour_complain ("%s is not an empty folder; name an empty one, or omit --data", self->path);
+        tour_complain ("%s is not an empty directory; name an empty one, or omit --data",
+                       self->path);
         return -1;
     }
     /* Not /tmp, which is often in memory: the tour should use a disk. */
@@ -53,7 +54,7 @@ static int s_make_folder (data_folder_t *self, const tour_t *tour)
         self->temporary = true;
         return 0;
     }
-    tour_complain ("%s cannot be created: %s; set TMPDIR to a folder on a disk", self->path,
+    tour_complain ("%s cannot be created: %s; set TMPDIR to a directory on a disk", self->path,
                    folder_strerror (self->path, errno));
     return -1;
 }

@@ -170,7 +170,7 @@ static int s_stop (const steps_t *self)
     tour_tell ("Stopping the nodes with SIGTERM.");
     if (local_cluster_stop (self->cluster, self->tour))
         return -1;
-    tour_tell ("  each ended with status 0; their folder takes %.0f MB",
+    tour_tell ("  each ended with status 0; their data directories take %.0f MB",
                (double) folder_usage (self->cluster->folder.path).bytes / 1e6);
     return 0;
 }

@@ -288,7 +288,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} has set a folder aside, which may have writes that the cluster lacks; see recovery.md#quarantined-data"
+          summary: "{{ $labels.node }} has quarantined a directory, which may have writes that the cluster lacks; see recovery.md#quarantined-data"
 
       - alert: CartwheelErrors
         # Advice: Look up the label `status` in protocol.md#3-replies. For `timeout` and `unknown`, look for a slow or

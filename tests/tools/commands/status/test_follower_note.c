@@ -19,7 +19,7 @@ Test (follower_note, only_a_node_that_can_tell_says_that_there_is_none)
 {
     s_expect ("{}", "{'old':{}}", "");
     s_expect ("{}", "{'new':{'followers':[]}}",
-              "backup: no follower; `cartwheel export --follow FOLDER` starts one\n");
+              "backup: no continuous backup; `cartwheel export --follow DIRECTORY` starts one\n");
 }
 
 Test (follower_note, each_follower_has_one_line_from_its_latest_report)

@@ -40,8 +40,10 @@ Test (gateway_note, only_the_patterns_of_running_redis_gateways_are_compared)
     s_expect (first, LIST (ROW ("b", "'silent':0")), BOTH "\n");
     s_expect (first, LIST (ROW ("b", "'patterns':7,'silent':20000")),
               BOTH ", has been silent for 20 s: check that it runs\n");
-    s_expect (first, LIST (ROW ("b", "'patterns':7")),
-              BOTH "\nwarning: the Redis gateways differ in --relaxed or --exact, so one may merge "
-                   "writes that another decides; give all the same patterns; those of --sessions "
-                   "count as relaxed\n");
+    s_expect (
+        first, LIST (ROW ("b", "'patterns':7")),
+        BOTH
+        "\nwarning: the Redis gateways differ in --relaxed or --exact, so one may merge "
+        "writes that another keeps linearizable; give all the same patterns; those of --sessions "
+        "count as relaxed\n");
 }

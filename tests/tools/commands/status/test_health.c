@@ -58,11 +58,11 @@ Test (health, too_few_members_serve_no_key)
 
 Test (health, an_empty_folder_waits_for_its_volume)
 {
-    s_check (&(health_case_t){
-        HEALTH_DEGRADED,
-        "degraded: ...not node3; an empty data folder waits on node3: first mount...--lose-data...",
-        "node3 waits for its data volume. ...",
-        .members[2] = {.state = TEXT ("up"), .empty_folder = true}});
+    s_check (&(health_case_t){HEALTH_DEGRADED,
+                              "degraded: ...not node3; an empty data directory waits on node3: "
+                              "first mount...--lose-data...",
+                              "node3 waits for its data volume. ...",
+                              .members[2] = {.state = TEXT ("up"), .empty_folder = true}});
 }
 
 Test (health, without_a_fault)

@@ -365,7 +365,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, node: node1}
             exp_annotations:
-              summary: "node1 has set a folder aside, which may have writes that the cluster lacks; see recovery.md#quarantined-data"
+              summary: "node1 has quarantined a directory, which may have writes that the cluster lacks; see recovery.md#quarantined-data"
       - eval_time: 25m
         alertname: CartwheelFolderSetAside
 

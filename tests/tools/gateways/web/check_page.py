@@ -74,7 +74,7 @@ class Page(harness.Case):
     def healthy(self, browser):
         ready = {"#health": "Healthy", "#plots figure": "Reads per second", "#wheel": "", "#node-rows tr:nth-child(3)": "node3"}
         ready["#cache-rows tr:nth-child(3) [data-label='Waiting now']"] = "0"
-        ready.update({"#security": "not secure", "#backups": "no follower", "#scrubs .badge": ""})
+        ready.update({"#security": "not secure", "#backups": "no continuous backup", "#scrubs .badge": ""})
         seen = browser.look(until=ready, texts=["#node-rows th", "#legend button", "#plots figcaption"])
         self.assertEqual(seen["texts"]["#node-rows th"], ["node1", "node2", "node3"])
         self.assertEqual(seen["texts"]["#legend button"], ["node1", "node2", "node3"])

@@ -88,7 +88,7 @@ static bool s_refuse_stale_read (batch_t *self)
     const job_t *first = TAILQ_FIRST (&self->queue->waiting);
     /* The read may lack the job's own earlier write, which would then stay as a sibling. */
     if (first && first->on_key.maybe_stored)
-        batch_fail (self, OUTCOME_AGAIN, "the nodes that stored an earlier try do not answer");
+        batch_fail (self, OUTCOME_AGAIN, "the nodes that stored an earlier attempt do not answer");
     else if (self->method == METHOD_DECIDED && ordering_may_downgrade (self))
         ordering_fail_majority (self, OUTCOME_AGAIN, true,
                                 "an earlier write has not reached the key's owners");

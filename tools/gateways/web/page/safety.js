@@ -56,7 +56,8 @@ function backup ({name, folder, lag, silent, stopped})
 function backups (followers, nodes)
 {
     return !followers ? [unknown(nodes)] : followers.length ? followers.map(backup)
-        : [['warn', 'no follower', 'Start one with cartwheel export --follow FOLDER.']];
+        : [['warn', 'no continuous backup',
+            'Start one with cartwheel export --follow DIRECTORY.']];
 }
 
 /** @param {NodeStatus[]} nodes that answer @returns {Line} */
