@@ -10,11 +10,8 @@ EXTRA_DIST += \
 	%D%/internals \
 	%D%/operate \
 	%D%/page.png \
-	%D%/peak.svg \
 	%D%/redis \
 	%D%/reference \
-	%D%/shards.svg \
-	%D%/shop.svg \
 	%D%/site/build.py \
 	%D%/site/c_source.py \
 	%D%/site/client_pages.py \

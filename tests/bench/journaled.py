@@ -16,11 +16,10 @@ import harness
 import large_rig
 import plots
 import shop
-import tables
 
 LATENCY_US = int(os.environ.get("LATENCY_US", 1000))
 DISK_BYTES = 1 << 30
-PLACES = "three shop", "three gateways", "redis two", "redis primary"
+PLACES = "three shop", "redis two", "redis primary"
 
 
 def main():
@@ -33,11 +32,7 @@ def main():
                               env={**os.environ, "BENCH_DISKS": ":".join(str(disk.disk) for disk in disks)}, check=False)
         if done.returncode != 0:
             sys.exit(done.returncode)
-        head = "on disks of %g ms" % (LATENCY_US / 1000)
-        lines = shop.table(plots.read(figures), PLACES, head)
-    print("", *lines, sep="\n")
-    if os.environ.get("WRITE") == "1":
-        tables.replace(shop.SECTION, head, lines)
+        shop.publish(plots.read(figures), "on disks of %g ms" % (LATENCY_US / 1000))
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""large.py - a node with far more data than memory, beside fio and RocksDB (docs/benchmarks.md).
+"""large.py - a node with far more data than memory, beside fio and RocksDB (README.md).
 
 A node gets a tenth of the keys, and then all. The phases `start`, `gets` and `inserts` run at both
 sizes, the others with all keys. Progress goes to standard error, and the tables to standard output.

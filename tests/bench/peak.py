@@ -1,7 +1,7 @@
 #!/usr/bin/python3
-"""peak.py - what three nodes complete beyond their capacity (docs/benchmarks.md).
+"""peak.py - what three nodes complete beyond their capacity (README.md).
 
-It prints a table, and draws bench-peak.svg. With WRITE=1 it also replaces both in docs/.
+It prints a table, and draws bench-peak.svg. With WRITE=1 it also replaces both in README.md.
 
 A second table, which WRITE=1 leaves out, has bursts of 12 s; their runs differ by a fifth. Large values arrive at three
 times the capacity for them, which LOG_RATE or LINK_MBIT bounds, and their clients wait for 4 s. Four clients measure that
@@ -246,7 +246,7 @@ def table(found: dict[str, dict[str, Figures]], recoveries: dict[tuple[str, str]
 
 def write_page(figures: str) -> None:
     """The figures end their section."""
-    page = Path(os.environ["CARTWHEEL_SOURCE"], "docs/benchmarks.md")
+    page = Path(os.environ["CARTWHEEL_SOURCE"], "tests/bench/README.md")
     figures += "\n\n![Completed requests and their p99.9, by the offered load and around a burst](peak.svg)\n\n"
     old = page.read_text(encoding="utf-8")
     place = re.search(r"(?ms)^## Peak load\n.*?\n\n((?:\| offered load \|.*?\n\n)?)## ", old)

@@ -29,10 +29,10 @@ def milliseconds(load, percentile):
     return max(load[percentile.replace(".", "") + "_us"], 0.1) / 1000
 
 
-def draw_group(title, rows, scaled):
-    """A row is (name, load, parts of its bar by colour). The scales fit the rows of `scaled`."""
-    levels = marks(max(sum(parts.values()) for _, _, parts in scaled), 4)
-    times = [math.log10(milliseconds(load, name)) for _, load, _ in scaled for name in PERCENTILES]
+def draw_group(title, rows):
+    """A row is (name, load, parts of its bar by colour)."""
+    levels = marks(max(sum(parts.values()) for _, _, parts in rows), 4)
+    times = [math.log10(milliseconds(load, name)) for _, load, _ in rows for name in PERCENTILES]
     least, most = math.floor(min(times)), math.floor(max(times)) + 1
 
     def x(ms):
@@ -55,12 +55,12 @@ def draw_group(title, rows, scaled):
         yield from (f'<circle cx="{at:.1f}" cy="{y}" r="4" fill="{colour}"/>' for colour, at in dots.items())
 
 
-def write(path, title, colours, groups, one_scale=False):
+def write(path, title, colours, groups):
     """`title` and `colours` explain the bars. `groups` has the rows under each heading."""
     right, top = NAMES + BARS + GAP, HEAD
     parts = [text(NAMES, 22, title, **BOLD), *legend(NAMES, colours), text(right, 22, "latency, ms", **BOLD), *legend(right, PERCENTILES)]
     for heading, rows in groups.items():
-        parts += [f'<g transform="translate(0 {top})">', *draw_group(heading, rows, sum(groups.values(), []) if one_scale else rows), "</g>"]
+        parts += [f'<g transform="translate(0 {top})">', *draw_group(heading, rows), "</g>"]
         top += GROUP + LINE * len(rows)
     width, height = right + DOTS + MARGIN, top + LINE
     Path(path).write_text("\n".join([

@@ -9,8 +9,8 @@ Each of LOADS (mix puts gets) gets a new cluster for each number, with 128 waiti
           second. The disk takes its real time, which is next to none in slow motion.
 
 A run lasts SECONDS (40) at a FACTOR (100), and its first quarter does not count. The real cores must be mostly idle meanwhile, or
-the rate is too low: the table has their load. BENCH_BEFORE adds a row for another cartwheeld. WRITE=1 puts the table into README.md,
-and the plot on the page of benchmarks.
+the rate is too low: the table has their load. BENCH_BEFORE adds a row for another cartwheeld. WRITE=1 puts the table and the
+plot into README.md.
 """
 import contextlib
 import os
@@ -165,7 +165,7 @@ def write_pages(figures: str) -> None:
     if not place:
         sys.exit(f"{page} has no section `Shards` before another one")
     page.write_text(old[:place.start(1)] + figures + "\n\n" + old[place.end(1):], encoding="utf-8")
-    shutil.copyfile("bench-shards.svg", Path(os.environ["CARTWHEEL_SOURCE"], "docs/shards.svg"))
+    shutil.copyfile("bench-shards.svg", page.with_name("shards.svg"))
 
 
 def main() -> None:

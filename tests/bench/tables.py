@@ -2,9 +2,12 @@
 import os
 import re
 import sys
-import textwrap
+import time
 from pathlib import Path
 from typing import Any, Sequence
+
+MANUAL = "docs/benchmarks.md"
+TURNS, TURN_SECONDS = 3, 10  # the method of the manual
 
 
 def choose(variable: str, known: list[str]) -> list[str]:
@@ -15,18 +18,38 @@ def choose(variable: str, known: list[str]) -> list[str]:
     return [name for name in known if name in chosen]
 
 
-def note(run: dict[str, Any]) -> str:
-    """The line below a table of `bench --json`."""
-    return textwrap.fill(f"Medians of {len(run['loads'][0]['rounds']['ops_s'])} rounds of {run['seconds']:g} s: {run['machine']}.", 100)
+def demand_method(turns: int, seconds: float) -> None:
+    """Exits unless a run of this length may go into the manual."""
+    if (turns, seconds) != (TURNS, TURN_SECONDS):
+        sys.exit(f"WRITE=1 needs the method of {MANUAL}: {TURNS} turns of {TURN_SECONDS} s")
 
 
-def replace(section: str, head: str, lines: Sequence[str]) -> Path:
-    """Replaces the section's table whose first cell is `head`, with its note. Without such a table, the lines go to the
-    end of the section. Returns the page."""
-    page = Path(os.environ["CARTWHEEL_SOURCE"], "docs/benchmarks.md")
-    text = page.read_text(encoding="utf-8")
-    place = re.compile(rf"(?m)^\| {re.escape(head)} \|.*\n(\|.*\n)*\n((Medians of|One run:) (.+\n)+\n)?|^(?=## )")
-    found = place.search(text, text.index(f"\n## {section}\n") + 2)
-    assert found, "another section must follow"
-    page.write_text(text[:found.start()] + "\n".join(lines) + "\n\n" + text[found.end():], encoding="utf-8")
+def rounded(figure: float) -> str:
+    """Keeps three digits, but one decimal at most."""
+    return f"{float(f'{figure:.3g}'):,.{int(0 < figure < 100)}f}"
+
+
+def markdown(rows: Sequence[Sequence[str]], labels: int) -> list[str]:
+    """The first row has the heads. The columns behind the first `labels` are aligned to the right."""
+    rule = ["---"] * labels + ["---:"] * (len(rows[0]) - labels)
+    return ["| " + " | ".join(row) + " |" for row in (rows[0], rule, *rows[1:])]
+
+
+def replace(section: str, table: Sequence[str]) -> Path:
+    """Replaces the section's table that has the same first cell, and the date below it. Returns the page."""
+    page = Path(os.environ["CARTWHEEL_SOURCE"], MANUAL)
+    text, head = page.read_text(encoding="utf-8"), table[0].split("|")[1]
+    place = re.compile(rf"(?m)^\|{re.escape(head)}\|.*\n(\|.*\n)*\nMeasured on .*")
+    found = place.search(text, text.index(f"\n## {section}\n"))
+    assert found, f"the section `{section}` of {MANUAL} must have such a table"
+    lines = [*table, "", f"Measured on {time.strftime('%Y-%m-%d')}."]
+    page.write_text(text[:found.start()] + "\n".join(lines) + text[found.end():], encoding="utf-8")
     return page
+
+
+def publish(run: dict[str, Any], section: str, table: Sequence[str]) -> None:
+    """Prints a table that was made from the figures of `bench --json`. With WRITE=1, it also goes into the manual."""
+    print("", *table, sep="\n")
+    if os.environ.get("WRITE") == "1":
+        demand_method(len(run["loads"][0]["rounds"]["ops_s"]), run["seconds"])
+        replace(section, table)

@@ -6,7 +6,7 @@ of 2 KB arrive at random, half of them writes, and a latency counts from the sch
 with default settings behind one Redis gateway. Each row starts with new servers and disks.
 
 The script prints a table of the rows, and one of the Dynamo paper's measurements (tail_paper.py). It plots each row in bench-tail.svg.
-With WRITE=1, a whole run puts the tables into docs/benchmarks.md, and the plot beside it.
+With WRITE=1, a whole run puts the p99.9 of each row and the second table into docs/benchmarks.md, and the plot beside it.
 
 Environment:
   ROWS          some of: steady largest cache expiry backlog scrub backup hints join buffered paper (all)
@@ -72,8 +72,8 @@ def main() -> None:
         print("", *rows_table, "", f"The plot is in {PLOT.resolve()}.", sep="\n")
     print("", *paper_table, sep="\n")
     if writes:
-        tables.replace(SECTION, tail_report.HEAD, rows_table)
-        page = tables.replace(PAPER_SECTION, tail_paper.HEAD, [*paper_table, "", note + "."])
+        tables.replace(SECTION, tail_report.summary(results))
+        page = tables.replace(PAPER_SECTION, paper_table)
         shutil.copyfile(PLOT, page.with_name("tail.svg"))
 
 

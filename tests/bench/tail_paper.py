@@ -114,7 +114,7 @@ def rows(results: Results, store: str, runs: dict[str, Run]) -> Iterator[tuple[s
         yield f"a {name} coordinates: their means, ms", paper[1], f"{reads.mean:.2f} and {writes.mean:.2f}"
     for name, words, rate, share in ("low", "low", LOW_RATE, "20 %"), ("client", "high", HIGH_RATE, "10 %"):
         yield f"nodes over {100 * IMBALANCE:.0f} % from the mean load, at {words} load (figure 6)", share, \
-            f"{100 * runs[name].out_of_balance():.0f} % at {rate:,} requests a second"
+            f"{100 * runs[name].out_of_balance():.0f} % at {rate:,} requests per second"
     versions = runs["client"].versions
     yield "reads that see more than one version (section 6.3)", "0.06 %", f"{100 * statistics.fmean(count > 1 for count in versions):.2f} %"
     yield "failed requests in these runs", "", f"{sum(not one.good for run in runs.values() for one in run.samples):,}"

@@ -45,6 +45,17 @@ def table(results: Results) -> list[str]:
     return lines
 
 
+def summary(results: Results) -> list[str]:
+    """The manual's table has only the tail. It names the store of a peer's row, and errors if there were any."""
+    lines = [f"| {HEAD} | reads, ms: p99.9 | max | writes, ms: p99.9 | max | background work |", "| --- |" + " ---: |" * 4 + " --- |"]
+    for (row, store), result in results.items():
+        title = ROWS[row].title if store.startswith("Cartwheel") else f"the same, on {store}"
+        times = [f"{ms:,.1f}" for found in (latency(result.samples, writes) for writes in (False, True)) for ms in (found.p999, found.max)]
+        remarks = filter(None, [result.work, f"**{errors(result):,} errors**" * (errors(result) > 0)])
+        lines.append(f"| {' | '.join([title, *times, '; '.join(remarks)])} |")
+    return lines
+
+
 def panel(title: str, result: Result) -> Iterator[str]:
     ticks = marks(result.seconds, 6)
 

@@ -177,7 +177,7 @@ class Row(NamedTuple):
 
 ROWS = {
     "steady": Row("a steady load", steady, ("redis",)),
-    "largest": Row(f"{LARGEST_RATE:,} requests a second", largest),
+    "largest": Row(f"{LARGEST_RATE:,} requests per second", largest),
     "cache": Row("a store of four times the cache", steady, settings={"store/cache": max(KEYS * PAGE_BYTES // 4, 1 << 20)}),
     "expiry": Row("steady expiry", expiry, ("redis",)),
     "backlog": Row("a backlog of purges", backlog, ("redis",)),

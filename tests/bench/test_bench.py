@@ -43,7 +43,7 @@ OWN = {"region-locks": {"CUTS": "1"},
        "shards": {"SHARDS": "1 2", "LOADS": "mix puts gets", "FACTOR": "2", "BENCH_BEFORE": ""},
        "ycsb": {"STORES": "cartwheel", "RUN_SECONDS": "0.1"},  # test_ycsb has the other stores
        "ranking": {"RUN_SECONDS": "0.1"},
-       "redis-cost": {"RUN_SECONDS": "0.1"}}
+       "redis-cost": {"RUN_SECONDS": "0.1", "ONLY": ""}}
 
 
 class Bench(harness.Case):

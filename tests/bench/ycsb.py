@@ -35,6 +35,7 @@ from pathlib import Path
 import harness
 import tables
 from churn_rig import BUILD
+from tables import markdown, rounded
 from ycsb_stores import Cartwheel, CartwheelApart, Etcd, MongoDB, Store, Valkey, other_build, other_settings, settings_in
 
 ROUNDS = int(os.environ.get("ROUNDS") or 3)
@@ -45,7 +46,7 @@ BEFORE = os.environ.get("BENCH_BEFORE")
 WORKLOADS = {"A": "half updates", "B": "5 % updates", "C": "only reads", "F": "read, modify, write"}
 STORES: dict[str, type[Store]] = {kind.key(): kind for kind in (Cartwheel, CartwheelApart, Etcd, MongoDB, Valkey)}
 FAULTS = ("failed", "wrong", "stale")
-FIGURES = {"rate": "a second", "p99_ms": "p99, ms", "servers_us": "CPU µs", "clients_us": "the clients' CPU µs", "written": "bytes written"}
+FIGURES = {"rate": "per second", "p99_ms": "p99, ms", "servers_us": "CPU µs", "clients_us": "the clients' CPU µs", "written": "bytes written"}
 
 Figures = dict[str, float]
 Results = dict[str, dict[str, Figures]]  # by workload, and by the store's title
@@ -96,17 +97,6 @@ def measure(kinds: dict[str, type[Store]], workloads: list[str]) -> tuple[Result
                        for title, some in turns[workload].items()} for workload in workloads}, faults
 
 
-def rounded(figure: float) -> str:
-    """Keeps three digits, and no fractions from 100 on."""
-    return f"{float('%.3g' % figure):,.{int(0 < figure < 100)}f}"
-
-
-def markdown(rows: list[list[str]], texts: int) -> list[str]:
-    """The first `texts` columns have no figures."""
-    rule = ["---"] * texts + ["---:"] * (len(rows[0]) - texts)
-    return ["| " + " | ".join(row) + " |" for row in (rows[0], rule, *rows[1:])]
-
-
 def table(results: Results, kinds: dict[str, type[Store]]) -> list[str]:
     rows = [["workload", "store", *FIGURES.values(), "Cartwheel's rate to it"]]
     for workload, stores in results.items():
@@ -130,10 +120,16 @@ def sharing(results: Results, kinds: dict[str, type[Store]]) -> str:
     return f" The CPU time of servers and clients with one client, as a share of that with a client each: {', '.join(shares)}."
 
 
-def write_readme(results: Results, kinds: dict[str, type[Store]]) -> None:
-    """README.md has only the rates of two workloads, and one row of each store."""
+def write_pages(results: Results, kinds: dict[str, type[Store]]) -> None:
+    """Both pages leave out the variants of a store. README.md has only the rates of two workloads."""
     titles = [title for title, kind in kinds.items() if not kind.variant]
-    rows = [["operations a second", *(kinds[title].name for title in titles)],
+    shown = [name for name in FIGURES if name != "clients_us"]
+    rows = [["workload", "store", *map(FIGURES.__getitem__, shown)]]
+    for workload, stores in results.items():
+        rows += [[f"{workload}: {WORKLOADS[workload]}" * (title == titles[0]), title, *(rounded(stores[title][name]) for name in shown)]
+                 for title in titles]
+    tables.replace("YCSB", markdown(rows, 2))
+    rows = [["operations per second", *(kinds[title].name for title in titles)],
             *([WORKLOADS[workload], *(rounded(results[workload][title]["rate"]) for title in titles)] for workload in "AC")]
     page = Path(os.environ["CARTWHEEL_SOURCE"], "README.md")
     text, count = re.subn(rf"(?m)^\| {rows[0][0]} \|.*\n(\|.*\n)*", "\n".join(markdown(rows, 1)) + "\n", page.read_text(encoding="utf-8"))
@@ -143,10 +139,12 @@ def write_readme(results: Results, kinds: dict[str, type[Store]]) -> None:
 
 def main() -> None:
     kinds, workloads, writes = choose_stores(), tables.choose("WORKLOADS", list(WORKLOADS)), os.environ.get("WRITE") == "1"
-    unusual = any(map(os.environ.get, ("RECORD_BYTES", "UNIFORM", "TEXT", "SETTINGS", "COMPARE", "BENCH_BEFORE")))
-    if writes and (len(kinds) < len(STORES) or len(workloads) < len(WORKLOADS) or SECONDS < 10 or unusual):
-        sys.exit("WRITE=1 replaces whole tables, so it needs all STORES and WORKLOADS, turns of 10 s or more, the default records "
-                 "and settings, and no BENCH_BEFORE")
+    unusual = any(map(os.environ.get, ("KEYS", "FIELDS", "RECORD_BYTES", "UNIFORM", "TEXT", "SETTINGS", "COMPARE", "BENCH_BEFORE")))
+    if writes and (len(kinds) < len(STORES) or len(workloads) < len(WORKLOADS) or unusual):
+        sys.exit("WRITE=1 replaces whole tables, so it needs all STORES and WORKLOADS, the default records and settings, "
+                 "and no BENCH_BEFORE")
+    if writes:
+        tables.demand_method(ROUNDS, SECONDS)
     load_average = os.getloadavg()[0]
     results, faults = measure(kinds, workloads)
     rounds = f"Medians of {ROUNDS} turns" if ROUNDS > 1 else "One run: turns"
@@ -157,8 +155,7 @@ def main() -> None:
     if faults:
         sys.exit("\n".join(["These turns had faults, so their figures do not count:", *faults]))
     if writes:
-        tables.replace("YCSB", "workload", lines)
-        write_readme(results, kinds)
+        write_pages(results, kinds)
 
 
 if __name__ == "__main__":
