@@ -25,8 +25,10 @@
 #include "actors/runtime/net/socket.h"
 
 #define DESCRIPTORS_MIN 160u /* of a node without peers and clients */
-constexpr uint64_t LOOK_CACHE_BYTES = 1 << 20;
 #define DESCRIPTORS_CURVE 16u /* and so many more with CURVE */
+
+/*  A look after a crash replays the log. With a smaller cache, it writes each page many times. */
+constexpr uint64_t LOOK_CACHE_BYTES = 32 << 20;
 
 int preflight_descriptors (const config_t *config, char *why)
 {
