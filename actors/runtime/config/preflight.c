@@ -24,7 +24,7 @@
 #include "secure_folder.h"
 #include "actors/runtime/net/socket.h"
 
-#define DESCRIPTORS_MIN 160u /* of a node without peers and clients */
+#define DESCRIPTORS_MIN 160u  /* of a node without peers and clients */
 #define DESCRIPTORS_CURVE 16u /* and so many more with CURVE */
 
 /*  A look after a crash replays the log. With a smaller cache, it writes each page many times. */
