@@ -20,7 +20,6 @@ import gc
 import os
 import re
 import resource
-import shutil
 import socket
 import subprocess
 import sys
@@ -33,6 +32,7 @@ from unittest import mock
 import callers  # type: ignore[import]
 import network  # type: ignore[import]
 import scale
+import tables
 from svg import COLOURS, GAP_X, GAP_Y, GRID, HEIGHT, LEFT, SHADE, TOP, WIDTH, marks, text
 from peak_load import Clients, Native, Result, Shop
 from peak_pages import HttpPages, NodePages, PythonPages, RedisPages, SessionPages
@@ -244,18 +244,6 @@ def table(found: dict[str, dict[str, Figures]], recoveries: dict[tuple[str, str]
     return "\n".join([*lines, textwrap.fill(note, 100)])
 
 
-def write_page(figures: str) -> None:
-    """The figures end their section."""
-    page = Path(os.environ["CARTWHEEL_SOURCE"], "tests/bench/README.md")
-    figures += "\n\n![Completed requests and their p99.9, by the offered load and around a burst](peak.svg)\n\n"
-    old = page.read_text(encoding="utf-8")
-    place = re.search(r"(?ms)^## Peak load\n.*?\n\n((?:\| offered load \|.*?\n\n)?)## ", old)
-    if not place:
-        sys.exit(f"{page} has no section `Peak load` before another one")
-    page.write_text(old[:place.start(1)] + figures + old[place.end(1):], encoding="utf-8")
-    shutil.copyfile("bench-peak.svg", page.with_name("peak.svg"))
-
-
 def chosen_bursts() -> list[str]:
     """Enters a network namespace, if the machine allows it. Says which rows it must leave out."""
     loads = [load for load in (*LARGE, POOL, SESSIONS) if BURSTS == "only" or re.search(BURSTS, load)]
@@ -291,7 +279,8 @@ def main() -> None:
         return
     Path("bench-peak.svg").write_text(draw(found), encoding="utf-8")
     if os.environ.get("WRITE") == "1":
-        write_page(table(found, {}))
+        picture = "![Completed requests and their p99.9, by the offered load and around a burst](peak.svg)"
+        tables.replace_in_readme("Peak load", f"{table(found, {})}\n\n{picture}", "bench-peak.svg")
 
 
 if __name__ == "__main__":

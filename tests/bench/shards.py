@@ -15,11 +15,8 @@ plot into README.md.
 import contextlib
 import os
 import random
-import re
 import resource
-import shutil
 import struct
-import sys
 import tempfile
 import textwrap
 import threading
@@ -28,6 +25,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 import harness
+import tables
 from svg import COLOURS, GAP_X, GAP_Y, HEIGHT, LEFT, TOP, WIDTH, text
 from peak import draw_panel
 from peak_load import TIMEOUT_SECONDS, Clients, Native, Shop
@@ -157,17 +155,6 @@ def draw(found: dict[str, dict[int, Figures]]) -> str:
     return "\n".join(parts) + "\n</svg>\n"
 
 
-def write_pages(figures: str) -> None:
-    """The figures end their section."""
-    page = Path(os.environ["CARTWHEEL_SOURCE"], "tests/bench/README.md")
-    old = page.read_text(encoding="utf-8")
-    place = re.search(r"(?ms)^## Shards\n.*?\n\n((?:\| load \|.*?\n\n)?)## ", old)
-    if not place:
-        sys.exit(f"{page} has no section `Shards` before another one")
-    page.write_text(old[:place.start(1)] + figures + "\n\n" + old[place.end(1):], encoding="utf-8")
-    shutil.copyfile("bench-shards.svg", page.with_name("shards.svg"))
-
-
 def main() -> None:
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
     before = os.environ.get("BENCH_BEFORE")
@@ -188,7 +175,7 @@ def main() -> None:
     print("\nthe plot is in", os.path.abspath("bench-shards.svg"))
     if os.environ.get("WRITE"):
         note = f"One run of {SECONDS:g} s for each row, with `FACTOR={FACTOR}`: {time.strftime('%Y-%m-%d')}, {os.cpu_count()} real cores."
-        write_pages("\n".join([*lines, "", textwrap.fill(note, 100)]))
+        tables.replace_in_readme("Shards", "\n".join([*lines, "", textwrap.fill(note, 100)]), "bench-shards.svg")
 
 
 if __name__ == "__main__":

@@ -1,6 +1,7 @@
-"""tables.py - puts the figures of a benchmark into docs/benchmarks.md."""
+"""tables.py - puts the figures of a benchmark into docs/benchmarks.md, or into README.md beside this file."""
 import os
 import re
+import shutil
 import sys
 import time
 from pathlib import Path
@@ -45,6 +46,17 @@ def replace(section: str, table: Sequence[str]) -> Path:
     lines = [*table, "", f"Measured on {time.strftime('%Y-%m-%d')}."]
     page.write_text(text[:found.start()] + "\n".join(lines) + text[found.end():], encoding="utf-8")
     return page
+
+
+def replace_in_readme(section: str, figures: str, plot: str) -> None:
+    """The figures begin with a table, and end their section. The plot bench-NAME is copied beside the page, as NAME."""
+    page = Path(os.environ["CARTWHEEL_SOURCE"], "tests/bench/README.md")
+    old, head = page.read_text(encoding="utf-8"), figures.split("|")[1]
+    place = re.search(rf"(?ms)^## {section}\n.*?\n\n((?:\|{re.escape(head)}\|.*?\n\n)?)## ", old)
+    if not place:
+        sys.exit(f"{page} has no section `{section}` before another one")
+    page.write_text(old[:place.start(1)] + figures + "\n\n" + old[place.end(1):], encoding="utf-8")
+    shutil.copyfile(plot, page.with_name(plot.removeprefix("bench-")))
 
 
 def publish(run: dict[str, Any], section: str, table: Sequence[str]) -> None:

@@ -38,8 +38,8 @@ from churn_rig import BUILD
 from tables import markdown, rounded
 from ycsb_stores import Cartwheel, CartwheelApart, Etcd, MongoDB, Store, Valkey, other_build, other_settings, settings_in
 
-ROUNDS = int(os.environ.get("ROUNDS") or 3)
-SECONDS = float(os.environ.get("RUN_SECONDS") or 10)
+ROUNDS = int(os.environ.get("ROUNDS") or tables.TURNS)
+SECONDS = float(os.environ.get("RUN_SECONDS") or tables.TURN_SECONDS)
 KEYS = int(os.environ.get("KEYS") or 50000)
 FIELDS = int(os.environ.get("FIELDS") or 1)
 BEFORE = os.environ.get("BENCH_BEFORE")
