@@ -413,7 +413,7 @@ class Folders(Operator):
             if returns:
                 self.join(cluster, member)
             else:
-                self.logs(node, "move this node's data directory elsewhere, make this node the first of its cluster/seeds, and restart it")
+                self.logs(node, "move this node's data directory elsewhere, make this node the first of its cluster/seeds, restart it, and run")
                 node.stop()
                 shutil.move(node.data, node.data + ".old")
                 node.restart(settings={"cluster/seeds": node.gossip + " " + member.gossip})

@@ -102,8 +102,8 @@ class NewDisks(ClusterCase):
         return wait_for(said, "%s to say %s" % (node.name, pattern), SECONDS, pause=0.5)
 
     def reports(self, node):
-        """A node of the last release names members.md."""
-        said = self.verdict(node, r"degraded: .*two clusters of this name.*(recovery|members)\.md#two-clusters-of-one-name").string
+        page = "members" if releases.LAST and node.program == releases.LAST else "recovery"
+        said = self.verdict(node, rf"degraded: .*two clusters of this name.*{page}\.md#two-clusters-of-one-name").string
         self.assertNotIn("merge", said)
 
     def test_both_clusters_are_degraded_until_they_are_merged(self):
