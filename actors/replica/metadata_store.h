@@ -35,7 +35,7 @@ int metadata_store_save_promise (store_t *store, uint64_t promise_us);
 int metadata_store_load_watermarks (store_t *store, bytes_t *watermarks);
 int metadata_store_save_watermarks (store_t *store, const ring_t *ring);
 
-/*  Writes the rows in the open batch. */
+/*  Writes the rows in the open batch. Asks for a checkpoint if a member is new to the store. */
 int metadata_store_persist (store_t *store, const persist_rows_t *rows);
 
 /*  The cluster in the store's identity; 0: none. Returns STORE_OK, STORE_FAILED, or as

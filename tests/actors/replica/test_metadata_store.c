@@ -37,6 +37,40 @@ static void s_check (store_t *store, const snapshot_t *table)
     codec_clear (&load_rows_reply_schema, &reply);
 }
 
+Test (metadata_store, only_a_new_member_asks_for_a_checkpoint)
+{
+    settings_t settings = drive_settings (1, 3, 2, 2);
+    store_t *store = memory_store_new (DURABILITY_BATCH);
+    uint64_t now_us = 60'000'000;
+    const struct {
+        uint32_t members;
+        bool asks;
+    } steps[] = {{3, true}, {3, false}, {4, true}};
+    for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
+        message_t *table = drive_snapshot (&settings, steps[i].members);
+        store_note_time (store, ++now_us);
+        s_persist (store, &table->snapshot);
+        if (i > 0) /* as a purge does, which an older checkpoint satisfies */
+            store_ask_checkpoint (store, 20'000'000);
+        bool done;
+        cr_assert_eq (store_checkpoint (store, false, &done), STORE_OK);
+        cr_assert_eq (done, steps[i].asks, "step %zu", i);
+        message_destroy (&table);
+    }
+    store_destroy (&store);
+}
+
+Test (metadata_store, a_copy_without_a_clock_owes_no_checkpoint) /* as in a salvage */
+{
+    settings_t settings = drive_settings (1, 3, 2, 2);
+    store_t *store = memory_store_new (DURABILITY_BATCH);
+    message_t *table = drive_snapshot (&settings, 3);
+    s_persist (store, &table->snapshot);
+    cr_assert_not (store_owes_checkpoint (store));
+    message_destroy (&table);
+    store_destroy (&store);
+}
+
 Test (metadata_store, a_release_refuses_a_folder_whose_versions_it_does_not_know)
 {
     char why[LIMIT_SENTENCE_BYTES];
