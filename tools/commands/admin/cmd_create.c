@@ -71,9 +71,9 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 const command_t command_create = {
     .name = "create",
     .summary = "Create a new cluster",
-    .help = "A node that other machines can reach waits while its data directory is empty. Run "
-            "this command once, on the first node of a new cluster. If cluster/seeds is set, that "
-            "is the first seed, and all seeds must be running.\n\n"
+    .help = "A new node that other machines can reach waits until a cluster contacts it, or until "
+            "you run this command. Run the command once, on the first node. If cluster/seeds is "
+            "set, use the first node in that list, and start all the seeds beforehand.\n\n"
             "Never put it into a boot script: after a lost disk or a late mount, it could create a "
             "second, empty cluster.\n\n"
             "Exits with 3 if the node is already in a cluster, knows of one with its name, or "

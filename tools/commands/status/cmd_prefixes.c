@@ -90,7 +90,7 @@ static const option_t s_options[] = {
      .once = true},
     {KEY_DATABASE_OPTION},
     {"--sample", "N",
-     "read N keys, however long that takes (default: 20000, or those of 5 seconds)", .min = 1,
+     "read N keys, however long that takes (default: stop after 20000 keys or 5 seconds)", .min = 1,
      .max = 1000000000},
     {0},
 };
@@ -98,12 +98,13 @@ static const option_t s_options[] = {
 const command_t command_prefixes = {
     .name = "prefixes",
     .summary = "Show which prefixes fill the disk",
-    .help = "Each prefix's number of keys, size, and part that never expires are estimated from a "
-            "few partitions. A prefix ends with the first colon, or else with another separator, "
-            "or before an id.\n\n"
+    .help = "The command groups a sample of the keys by prefix. For each prefix, it estimates the "
+            "number of keys, their size, and how much of that never expires. A prefix ends at the "
+            "first colon, or else at another separator such as a slash, but leaves out a numeric "
+            "id. For example, `cart:17` counts under `cart:`, and `user1234:name` under `user`.\n\n"
             "Sizes are of one replica before compression, without deleted keys, free pages and the "
-            "log. A sample misjudges a few very large keys; `cartwheel hotkeys` shows those that "
-            "are in use.",
+            "log. The sample may miss or overcount rare, very large keys; `cartwheel hotkeys` "
+            "shows those that are in use.",
     .example = "  cartwheel prefixes --prefix shop:\n",
     .options = s_options,
     .json = true,

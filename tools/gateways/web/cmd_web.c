@@ -139,10 +139,11 @@ const command_t command_web = {
     .name = "web",
     .summary = "Serve a dashboard and Prometheus metrics",
     .help = "The dashboard is at /, metrics at /metrics, and the JSON status at /api/status. The "
-            "other members are found through --node. Press Ctrl-C to stop.\n\n"
-            "Showing keys and values requires the password of --token, except on a loopback "
-            "address in an open cluster. In a secure cluster, only a dashboard with the token of a "
-            "--monitor user starts without it. The dashboard is read-only without --operate.",
+            "other members are found through --node.\n\n"
+            "Visitors need the dashboard's password (--token) to see keys and values, except on a "
+            "loopback address in an open cluster. In a secure cluster, the dashboard does not "
+            "start without a password, unless it connects as a --monitor user or you add "
+            "--no-password. The dashboard is read-only without --operate.",
     .example = "  cartwheel web --listen 127.0.0.1:8080 --node tcp://127.0.0.1:7101\n",
     .options = s_options,
     .offline = true,
