@@ -112,11 +112,14 @@ class DownMachines(ClusterCase):
         asked = self.others[0]
         cluster.kill([cluster[0]])
         cluster[1].pause()
-        asked.restart()
-        reply = self.client_of(asked).op("plan", lose=["node1"])
+        asked.stop()
+        asked.launch()  # It is ready only when it knows which members are down.
+        client = self.client_of(asked)
+        wait_for(lambda: client.op("status").get("members"), "the stored members", SECONDS)
+        reply = client.op("plan", lose=["node1"])
         cluster[1].resume()
         self.assertEqual(reply["status"], "unavailable", reply)
-        self.assertIn("try again", reply["message"])
+        self.assertIn("does not know yet which members are down", reply["message"])
         ran = run(asked, "--timeout", "30000", "remove", "node1")
         self.assertEqual(ran.status, 0, ran)
 
