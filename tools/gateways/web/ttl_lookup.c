@@ -20,7 +20,7 @@ static json_t *s_list (const object_t *object, uint64_t now_ms)
         if (item->is_counter)
             continue;
         uint8_t room[NUMBER_TEXT_BYTES];
-        bytes_t value = view_item_show (all, item, room);
+        bytes_t value = view_item_show (view_items_of (all, item->field), item, room);
         json_t *ttl = until_ms < UINT64_MAX
                           ? json_integer ((json_int_t) ((until_ms - now_ms + 999) / 1000))
                           : NULL;
