@@ -36,11 +36,31 @@ sys.exit(not outcomes.run("known"))
 """
 FAILS = "cluster test_sample.Some.test_fails a user meets a fault\n"
 
+TERMINATED = """
+import os, signal, sys, unittest, outcomes
 
-def sample(known):
+class Some(unittest.TestCase):
+    def test_1_fails(self):
+        self.fail("an early fault")
+
+    def test_2_outlasts_the_limit(self):
+        self.addCleanup(print, "cleaned up")
+        for number in range(2):
+            with self.subTest(number):
+                print("subtest", number)
+                os.kill(os.getpid(), signal.SIGTERM)
+
+    def test_3_never_begins(self):
+        pass
+
+sys.exit(not outcomes.run("known"))
+"""
+
+
+def sample(known, source=SAMPLE):
     """The exit status and the output of the sample, with this list of known failures."""
     with tempfile.TemporaryDirectory() as folder:
-        for name, text in (("test_sample.py", SAMPLE), ("known", known)):
+        for name, text in (("test_sample.py", source), ("known", known)):
             with open(os.path.join(folder, name), "w") as file:
                 file.write(text)
         done = subprocess.run([sys.executable, "-B", "test_sample.py"], cwd=folder, text=True, timeout=60,
@@ -68,6 +88,15 @@ class KnownFailures(unittest.TestCase):
     def test_a_line_without_a_test_fails(self):
         self.expect(FAILS + "cluster test_sample.Some.test_gone renamed\n", 1,
                     "FAIL: test_sample.Some.test_gone does not exist: remove its line from tests/known-failures")
+
+
+class TimeLimit(unittest.TestCase):
+    def test_sigterm_ends_the_file_and_prints_its_failures(self):
+        ended, said = sample("", TERMINATED)
+        self.assertEqual(ended, 1, said)
+        for words in "AssertionError: an early fault", "cleaned up", "test_sample: 0 passed, 2 failed":
+            self.assertIn(words, said)
+        self.assertNotIn("subtest 1", said)
 
 
 if __name__ == "__main__":

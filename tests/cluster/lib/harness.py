@@ -637,7 +637,6 @@ def wait_for(condition, what, seconds=15, pause=None):
 def main():
     """Runs the tests of the module that was started, and prints how much that was."""
     program()
-    signal.signal(signal.SIGTERM, lambda number, frame: sys.exit(1))  # so that nodes and folders go with us
     began = time.monotonic()
     fine = outcomes.run()
     print("%d checks in %.1f s" % (count["checks"], time.monotonic() - began))

@@ -6,6 +6,7 @@ many those are, since it counts subtests and skipped classes as it counts tests.
 """
 import functools
 import os
+import signal
 import sys
 import unittest
 
@@ -31,6 +32,15 @@ def name_of(test):
 class Result(unittest.TextTestResult):
     known = frozenset()
     passed = 0
+
+    def startTestRun(self):
+        signal.signal(signal.SIGTERM, self.terminate)
+
+    def terminate(self, number, frame):
+        """Fails the running test, whose nodes and folders go with it. No other begins, so the failures are printed before SIGKILL."""
+        self.failfast = True
+        self.stop()
+        sys.exit(1)
 
     def startTest(self, test):
         if name_of(test) in self.known:
