@@ -86,6 +86,21 @@ def work_and_kill(cluster, writers, target, victims):
     return done
 
 
+def read_all_replicas(cluster, node, keys):
+    """Yields each key with its reply. A node that a busy machine stalls for 0.5 s counts as down, so such gets are repeated."""
+    limit = time.monotonic() + WORK_SECONDS
+    while keys:
+        asked, keys = keys, []
+        for request, reply in cluster.bulk(node, ({"op": "get", "key": key, "r": 3} for key in asked)):
+            if reply["status"] == "unavailable" and time.monotonic() < limit:
+                keys.append(request["key"])
+                continue
+            assert reply["status"] in FINE, reply
+            yield request["key"], reply
+        if keys:
+            cluster.wait_ready()
+
+
 def verify(cluster, writers, rng, fresh, everything):
     """Reads back, with r = 3 and from a node each, what was acknowledged: all that is new, a sample of the rest."""
     read = 0
@@ -97,9 +112,8 @@ def verify(cluster, writers, rng, fresh, everything):
         names = {writer.key(one): one for one in numbers}
         chains = {chain.key: chain for chain in writer.chains}
         node = cluster[(number + 1) % 3]
-        for request, reply in cluster.bulk(node, ({"op": "get", "key": key, "r": 3} for key in [*names, *chains])):
-            key, found = request["key"], reply.get("values")
-            assert reply["status"] in FINE, reply
+        for key, reply in read_all_replicas(cluster, node, [*names, *chains]):
+            found = reply.get("values")
             read += 1
             if key in chains:
                 writer.check_chain(chains[key], reply)

@@ -1,6 +1,5 @@
 #!/usr/bin/python3
 # tier: release-only
-# queue: patient
 """test_volatile_disks.py - power cuts of three nodes on journaled ext4, whose disks keep a random part of their unflushed sectors.
 
 test_powercut.py models the file system. Here it is real, over tests/bench/slow_disk.c. The writers are those of test_kill_all.py.
