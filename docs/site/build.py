@@ -96,8 +96,8 @@ class Stage:
         """A folder is a list of its files."""
         path = SOURCE / name
         if path.is_dir():
-            text = "\n".join(f'<a href="{self.link(name, f"{name}/{one.name}").replace(".md", ".html")}">{one.name}</a>'
-                             for one in sorted(path.iterdir()) if one.is_file())
+            links = {one.name: self.link(name, f"{name}/{one.name}") for one in sorted(path.iterdir()) if one.is_file()}
+            text = "\n".join(f'<a href="{re.sub(r"[.]md$", ".html", link)}">{file}</a>' for file, link in links.items())
         else:
             text = html.escape(path.read_text(encoding="utf-8"))
         return FILE_PAGE.format(name=name, text=text, home="../" * self.places[name].count("/") + "index.html")
@@ -133,11 +133,13 @@ def navigation(stage: Stage) -> list[object]:
 
 
 def add_offline_search(site: Path) -> None:
-    """Writes the script that theme/search.js uses. The READMEs of the sources stay out of the search."""
+    """Writes the script that theme/search.js uses. The READMEs of the sources stay out of the search.
+
+    So does the table of contents, whose keywords would rank it above the pages that it lists."""
     file = site / "search/search_index.json"
     index = json.loads(file.read_text(encoding="utf-8"))
     index["docs"] = [one for one in index["docs"]
-                     if re.match(r"[^/]*$|docs/|config/", one["location"].partition("#")[0])]
+                     if re.match(r"[^/]*$|docs/(?!index)|config/", one["location"].partition("#")[0])]
     file.write_text(json.dumps(index), encoding="utf-8")
     worker = next(site.glob("assets/javascripts/workers/search*.js")).read_text(encoding="utf-8")
     (site / "search/search_index.js").write_text(
