@@ -105,9 +105,9 @@ cw_status_t cw_rank (cw_client_t *self, const void *key, size_t key_size, const 
     get_reply_t got = {0};
     cw_status_t status = s_read (self, single_call (CW_GET, key, key_size, options), names,
                                  (rank_span_list_t){0}, &result, &got);
+    *rank = status == CW_OK && got.fields.count > 0 ? got.fields.items->rank : 0;
     if (status == CW_OK && got.fields.count == 0)
         status = call_fail (self, CW_NOT_FOUND, "the key has no field or member of that name");
-    *rank = status == CW_OK ? got.fields.items->rank : 0;
     codec_clear (&get_reply_schema, &got);
     cw_result_clear (&result);
     return call_report_end (report, status);

@@ -138,6 +138,7 @@ static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared
 static void s_end (engine_t *self, loop_task_t *task)
 {
     free (task->group);
+    task->group = NULL;
     TAILQ_INSERT_TAIL (&self->ended, task, stage);
 }
 

@@ -3,6 +3,7 @@
 #ifndef CARTWHEEL_ROOM_H
 #define CARTWHEEL_ROOM_H
 
+#include <assert.h>
 #include <db.h>
 #include <stdlib.h>
 #include <string.h>
@@ -55,6 +56,7 @@ static inline void room_swap (room_t *a, room_t *b)
 static inline void room_put_at (room_t *room, size_t offset, bytes_t bytes)
 {
     room_grow (room, offset + bytes.size + 1);
+    assert (room->data);
     if (bytes.size > 0)
         memcpy (room->data + offset, bytes.data, bytes.size);
     room->size = offset + bytes.size;

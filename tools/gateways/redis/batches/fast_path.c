@@ -70,8 +70,10 @@ fast_path_t fast_path_choose (job_queue_t *queue, size_t count, method_t method)
         service->cluster.n == 0 || ordering_r (service, method) != service->cluster.r ||
         options->quorum == CW_QUORUM_EACH)
         return FAST_PATH_NONE;
+    if (fast_path == FAST_PATH_EXPIRE && method != METHOD_DECIDED)
+        return FAST_PATH_EXPIRE;
     if (fast_path != FAST_PATH_REPLACE)
-        return method == METHOD_DECIDED ? FAST_PATH_NONE : fast_path;
+        return FAST_PATH_NONE;
     /* A SET deletes the key with the floor as its context, so that must have all shares. */
     bool blind = method == METHOD_MERGING &&
                  ((queue->relaxed && !queue->floor_is_narrow) || queue->unreadable);
