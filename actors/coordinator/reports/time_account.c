@@ -68,14 +68,16 @@ static uint64_t s_flush_us (const message_t *reply)
     }
 }
 
-/*  Moves the time of the reply's flush. Flushes that have run side by side count once. */
+/*  Moves the time of the reply's flush. Flushes that have run side by side count once, and
+ *  together for at least as long as the longest. */
 static void s_take_flush (time_account_t *self, const message_t *reply, uint64_t now_us)
 {
     uint64_t flush_us = s_flush_us (reply);
     if (flush_us == 0)
         return;
-    uint64_t moved_us =
-        MIN_OF (MIN_OF (flush_us, now_us - self->flushed_us), self->sum_us[WAIT_REPLICA]);
+    uint64_t since_last_us = MIN_OF (flush_us, now_us - self->flushed_us);
+    uint64_t beyond_all_us = flush_us - MIN_OF (flush_us, self->sum_us[WAIT_FLUSH]);
+    uint64_t moved_us = MIN_OF (MAX_OF (since_last_us, beyond_all_us), self->sum_us[WAIT_REPLICA]);
     self->flushed_us = now_us;
     self->sum_us[WAIT_REPLICA] -= moved_us;
     s_add (self, WAIT_FLUSH, &(wait_blame_t){moved_us, {reply->from.node}, 1});

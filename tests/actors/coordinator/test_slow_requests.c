@@ -144,6 +144,19 @@ Test (slow_requests, flushes_side_by_side_count_once)
                    "It waited 300 ms for a flush to the disk of node2 and node3.");
 }
 
+Test (slow_requests, a_long_flush_counts_whole_around_a_short_one)
+{
+    rig_t rig;
+    s_open (&rig, 3, 3);
+    put_begun (&rig, 3);
+    rig_stored (&rig, 1, STATUS_OK);
+    s_pass (&rig, 300);
+    s_flushed (&rig, 2, 30);
+    s_pass (&rig, 10);
+    s_flushed (&rig, 3, 305);
+    s_expect_last (&rig, "ok", "flush", "It waited 305 ms for a flush to the disk of node3.");
+}
+
 Test (slow_requests, a_late_read_before_the_write_names_its_owner)
 {
     rig_t rig;
