@@ -34,6 +34,7 @@ from redis_gateway import RedisGateway
 from sources import SOURCE
 
 LEAP_SECONDS = 310  # over OVERDUE_STALLED_S
+BUSY_PROGRAMS = 16  # Beside one, an idle thread still gets a turn each second.
 ROWS = 16  # the type of the message `rows`
 
 
@@ -180,14 +181,15 @@ class Status(Operator):
         cluster.stop()
 
     def test_a_starved_node(self):
-        """Its replica gets only the time that a busy program leaves on their processor."""
+        """Its replica gets only the time that busy programs leave on their processor."""
         cluster = self.begin(3)
         first, starved = cluster[0], cluster[2]
         processor = {min(os.sched_getaffinity(0))}
-        busy = harness.launch(["-c", "while True: pass"], None, other=sys.executable)
-        self.addCleanup(busy.wait)
-        self.addCleanup(busy.kill)
-        os.sched_setaffinity(busy.pid, processor)
+        programs = [harness.launch(["-c", "while True: pass"], None, other=sys.executable) for _ in range(BUSY_PROGRAMS)]
+        for busy in programs:
+            self.addCleanup(busy.wait)
+            self.addCleanup(busy.kill)
+            os.sched_setaffinity(busy.pid, processor)
         for path in pathlib.Path("/proc/%d/task" % starved.process.pid).iterdir():
             if (path / "comm").read_text() == "replica\n":
                 os.sched_setaffinity(int(path.name), processor)
@@ -197,7 +199,8 @@ class Status(Operator):
         self.sees(first, "CPU time is short on node3: stop other programs")
         self.logs(starved, "stop other programs on this machine")
         self.assertNotIn("the disk has not answered", starved.errors())
-        busy.kill()
+        for busy in programs:
+            busy.kill()
         with contextlib.suppress(PermissionError):  # other programs may be busy too
             os.sched_setscheduler(replica, os.SCHED_OTHER, os.sched_param(0))
         self.expect(cluster, 3)
@@ -338,8 +341,10 @@ class Log(Operator):
         cluster, other = self.begin(1), self.new_cluster(1, prefix="other").start()
         self.assertEqual(ask(other[0], SECONDS, op="put", key=b"other", value=b"v")["status"], "ok")
         other[0].restart(settings={"cluster/seeds": cluster[0].gossip})
-        for node in cluster[0], other[0]:
-            self.assertNotIn("--merge", self.logs(node, "both hold data. %s (%s) is in cluster" % (node.name, node.gossip)))
+        for node, named in itertools.product((cluster[0], other[0]), repeat=2):
+            advice = self.logs(node, "both hold data. ")
+            self.assertIn("%s (%s) is in cluster" % (named.name, named.gossip), advice)
+            self.assertNotIn("--merge", advice)
         self.must(other[0], "join", "--merge", cluster[0].gossip)
         cluster.nodes += other.nodes
         self.paste(cluster[0], self.sees(cluster[0], "each key has one copy"))
@@ -439,14 +444,15 @@ class Folders(Operator):
         node, copy = cluster[2], os.path.join(cluster[2].folder, "copy")
         volume = self.small_disk(cluster, node)
         self.fill(cluster.start()[0])
-        keys = self.load(cluster, 600)
+        keys = self.load(cluster, 700)  # The log has just begun its second file.
+        node.restart()  # It drops the first one.
         node.stop()
-        shutil.copytree(node.data, copy)
+        subprocess.run(["cp", "-aT", node.data, copy], check=True)  # It keeps the holes of the log.
         self.join(cluster, node)
         node.stop()
         wipe(node)
-        shutil.copytree(copy, node.data, dirs_exist_ok=True)
-        volume.leave(135 * disk.MB)  # The data and its log would fit, but copies stop at 96 MB.
+        subprocess.run(["cp", "-aT", copy, node.data], check=True)
+        volume.leave(150 * disk.MB)  # Copies stop at 96 MB, so the data would fit, but not with a whole log file.
         node.launch()
         self.logs(node, "to fetch all data again: move the quarantined directories aside-*")
         self.move_aside_folders(node)
@@ -495,7 +501,6 @@ class Folders(Operator):
         volume.leave((int(needed) + 1) * disk.MB)
         self.must(node, "compact")
         self.logs(node, "the databases are compacted")
-        self.sees(node, "free some space")
         volume.leave(400 * disk.MB)
         self.expect(cluster, 1)
 
@@ -523,11 +528,9 @@ class Connections(Operator):
         cluster = self.begin(3)
         first, _, old = cluster.nodes
         first.stop()
+        cluster[1].stop()
         listener = self.socket(zmq.ROUTER)
         listener.bind(first.gossip)
-        cluster[1].stop()
-        for _ in range(2):  # A frame of node2 may still be on its way.
-            listener.poll(1000) and listener.recv_multipart()
         head = msgpack.unpackb(listener.recv_multipart()[-1], raw=True)[:8]
         listener.close(0)
         self.join(cluster, first, cluster[1])

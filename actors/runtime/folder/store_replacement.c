@@ -19,6 +19,7 @@
 #include "actors/runtime/config/secure_folder.h"
 #include "store/folder.h"
 #include "store/bdb/io/overlay.h"
+#include "store/bdb/log/log_files.h"
 #include "store/salvage/salvage.h"
 #include "actors/runtime/system/systemd.h"
 
@@ -300,7 +301,8 @@ int store_replacement_salvage (const config_t *config, const log_t *log, bool ac
 static void s_check_aside_space (const config_t *config, const log_t *log)
 {
     uint64_t free_bytes = folder_free_bytes (config->data);
-    uint64_t bytes = folder_usage (config->data).aside_bytes;
+    /* The old log may have just begun a file, and no checkpoint removes the file in use. */
+    uint64_t bytes = folder_usage (config->data).aside_bytes + LOG_FILES_BYTES;
     uint64_t kept = LIMIT_DISK_RESERVE_BYTES + LIMIT_DISK_COPIES_BYTES; /* Copies stop there. */
     char text[LIMIT_SENTENCE_BYTES];
     if (free_bytes > bytes + kept)
