@@ -2,16 +2,13 @@
 # tier: release-only
 # short: Bench.test_swaps Bench.test_end_in_the_middle
 # queue: patient
-"""test_bench.py - the benchmarks still run: each kind of load of `make bench` once, with some hundred requests, and each command of
-README.md and docs/benchmarks.md. No time is asserted.
+"""test_bench.py - the benchmarks still run: each kind of load of `make bench` once, with some hundred requests.
+No time is asserted.
 
 Environment: CARTWHEEL_BUILD is the folder of the programs, CARTWHEEL_SOURCE that of the sources.
 """
 import json
 import os
-import re
-import shlex
-import shutil
 import signal
 import subprocess
 import sys
@@ -20,55 +17,19 @@ import xml.dom.minidom
 from pathlib import Path
 
 import harness
+from bench_case import BUILD, BenchCase
 from cartwheel import Client
 from sources import SOURCE
 
-BUILD = os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harness.program())
 LOADS = r"^(echo|store|one|one curve|three): (put|mix|get 64 KiB), (1 client|64 clients|. x 32)$"
 OPERATIONS = 300
-# For the commands of the page: which loads run, and how small everything is.
-FEW = {"BENCH_LOADS": "^(one|three|three redis|memcached): put, 64 clients", "BENCH_BUDGETS": "one node, get p50|idle", "BENCH_SIZE": "10 64"}
-SMALL = {"BENCH_ROUNDS": "1", "BENCH_SECONDS": "0.05", "BENCH_REQUESTS": "1000", "BENCH_KEYS": "1000", "BENCH_OPERATIONS": "1000",
-         "KEYS": "1000", "SIZE": "100", "ROUNDS": "1", "SECONDS": "0.3", "DIFFERENT": "100", "TIMES": "1",
-         "CLUSTERS": "12", "RING": "64", "BENCH_SPACE_KEYS": "500", "NODES": "1", "REQUESTS": "20",
-         "SETTLE_SECONDS": "0.2", "BENCH_IDLE": "12 5", "RINGS": "64", "LOADS": "64", "RUN_SECONDS": "1",
-         "PHASES": "hints moves"}  # a checkpoint comes after minutes of writes
-OWN = {"region-locks": {"CUTS": "1"},
-       "region-sale": {"GATEWAY_COUNTS": "2", "RATE": "50"},
-       "follow": {"PARTS": "size restore", "SESSIONS": "100", "LIVE_KEYS": "1000"},
-       "compression": {"KINDS": "PHP"},
-       "failover": {"SITUATIONS": "killed", "ADDRESSES": "three"},
-       "peak": {"BENCH_BEFORE": ""},
-       "flash-sale": {"GATEWAYS": "2", "FLUSHES": "3", "RATE": "50", "BENCH_BEFORE": ""},
-       "shards": {"SHARDS": "1 2", "LOADS": "mix puts gets", "FACTOR": "2", "BENCH_BEFORE": ""},
-       "ycsb": {"STORES": "cartwheel", "RUN_SECONDS": "0.1"},  # test_ycsb has the other stores
-       "ranking": {"RUN_SECONDS": "0.1"},
-       "redis-cost": {"RUN_SECONDS": "0.1", "ONLY": ""}}
 
 
-class Bench(harness.Case):
-    options = None
-
-    def setUp(self):
-        super().setUp()
-        self.folder = tempfile.mkdtemp(prefix="cartwheel-bench-")
-        self.addCleanup(shutil.rmtree, self.folder)
-        self.temporary = os.path.join(self.folder, "temporary")
-        os.mkdir(self.temporary)
-        os.environ.pop("KEEP", None)  # with it, a benchmark leaves its folders on purpose
-
+class Bench(BenchCase):
     def start(self, *words):
         return subprocess.Popen([os.path.join(BUILD, "tests/bench/bench"), "--rounds", "1", "--seconds", "30",
                                  "--operations", str(OPERATIONS), *words], env=dict(os.environ, TMPDIR=self.temporary), stdout=subprocess.PIPE,
                                 stderr=subprocess.STDOUT, text=True)
-
-    def assert_nothing_left(self):
-        self.assertEqual(os.listdir(self.temporary), [])
-        for pid in filter(str.isdigit, os.listdir("/proc")):
-            try:
-                self.assertNotIn(self.temporary, os.readlink("/proc/%s/cwd" % pid), "process %s" % pid)
-            except OSError:
-                continue  # it has ended, or is not ours
 
     def test_loads(self):
         figures, plots = os.path.join(self.folder, "a.json"), os.path.join(self.folder, "a.svg")
@@ -169,29 +130,6 @@ class Bench(harness.Case):
         self.assertEqual(bench.returncode, 0, said)
         self.assertRegex(said, r"\| one node, get p50, 1 client \| B1 \| 1.7 \| 1.4 \| \d+\.\d\d \| ")
         self.assert_nothing_left()
-
-    def test_commands_of_the_page(self):
-        """Each `make bench` of the two pages, once, with their variables, but small."""
-        page = "".join(Path(SOURCE, name).read_text(encoding="utf-8") for name in ("docs/benchmarks.md", "tests/bench/README.md"))
-        commands = {}
-        for text in re.findall(r"`make (bench[^`]*)`", page):
-            _, *given = shlex.split(text.replace("PROGRAM", harness.program()))
-            variables = dict(word.split("=", 1) for word in given)
-            commands.setdefault(variables.get("OF", "loads"), {}).update(variables)
-        self.assertGreater(len(commands), 8)
-        for name in "large", "journaled", "tail", "sizing":  # they need root, for disks or cgroups
-            del commands[name]
-        if not os.path.exists("/usr/bin/redis-server"):
-            del commands["shop"]  # test_peers reports that
-        if not any(Path("/var/lib/apt/lists").glob("*_Packages*")):
-            del commands["compression"]  # its values come from that index
-        for name, given in sorted(commands.items()):
-            command = ["bench", *map("=".join, {"OF": name, **given, **FEW, **SMALL, **OWN.get(name, {})}.items())]
-            with self.subTest(command):
-                done = subprocess.run(["make", "-s", "-C", BUILD, *command], env=dict(os.environ, TMPDIR=self.temporary),
-                                      stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300)
-                self.assertEqual(done.returncode, 0, done.stdout)
-                self.assert_nothing_left()
 
     def test_flags(self):
         """A release needs this build's flags, and the manual those of the packages."""
