@@ -1,6 +1,7 @@
 /*  test_syscall_shim.c - an eventfd under the shim loses no signal, however its reader waits. */
 #include <criterion/criterion.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
@@ -163,6 +164,21 @@ Test (syscall_shim, a_dead_connection_is_silent_until_it_is_read)
         cr_assert_eq (epoll_wait (epoll, &got, 1, 0), 1);
         cr_assert_eq (got.events, EPOLLIN);
     }
+}
+
+/*  A full pipe without a reader has EPOLLERR alone, like a connect that a firewall rejects. */
+Test (syscall_shim, an_error_without_a_hang_up_wakes_the_writer)
+{
+    int ends[2], epoll = epoll_create1 (0);
+    struct epoll_event wanted = {.events = EPOLLOUT}, got = {0};
+    cr_assert_eq (pipe2 (ends, O_NONBLOCK), 0);
+    while (write (ends[1], &got, sizeof got) > 0)
+        continue;
+    cr_assert_eq (epoll_ctl (epoll, EPOLL_CTL_ADD, ends[1], &wanted), 0);
+    cr_assert_eq (epoll_wait (epoll, &got, 1, 0), 0);
+    close (ends[0]);
+    cr_assert_eq (epoll_wait (epoll, &got, 1, 0), 1);
+    cr_assert_eq (got.events, EPOLLOUT, "nobody would take the error, so the thread would spin");
 }
 
 Test (syscall_shim, a_ppoll_ends_with_its_time_out)
