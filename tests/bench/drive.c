@@ -119,6 +119,8 @@ static void s_hear (driver_t *self, size_t line, bool wait)
         if (!answer.good) {
             outcome->failed++;
             memcpy (outcome->why, answer.why, sizeof outcome->why);
+            if (load->stock->swaps) /* It may have taken effect, so the next turn reads the tag. */
+                bytes_clear (&load->stock->contexts[flight->key]);
         } else if ((flight->put || load->ask == ASK_EXPIRE) && answer.context.size > 0) {
             bytes_t *context = &load->stock->contexts[flight->key];
             bytes_clear (context);
