@@ -190,6 +190,44 @@ Test (regions, each_needs_a_first_slot_that_opens)
     rig_close (&rig);
 }
 
+/*  The region of slot `first` grows from one replica to two. A read there asks one of them. */
+static void s_grow_region (rig_t *rig, uint8_t first, unsigned unreachable)
+{
+    s_open (rig, 0);
+    rig_change (rig, first + 1, first + 2u, SLOT_REBUILD);
+    rig->slots[first + 1].stage = STAGE_OPENING;
+    rig_change (rig, first + 2, 0, SLOT_READY);
+    rig->slots[first + 2].stage = STAGE_CLOSED;
+    s_learn (rig, unreachable);
+}
+
+Test (regions, each_waits_for_both_slots_of_a_region_that_grows)
+{
+    for (uint8_t first = 0; first <= 3; first += 3) {
+        rig_t rig;
+        s_grow_region (&rig, first, 0);
+        s_put (&rig, "each");
+        put_minted (&rig, 1, true);
+        uint64_t last = first == 0 ? 2 : 4;
+        for (uint64_t node = 1; node <= 6; node++)
+            if (node != last && node != first + 3u)
+                rig_stored (&rig, node, STATUS_OK);
+        cr_assert_not (rig_answered (&rig), "in the region of slot %u", first);
+        rig_stored (&rig, last, STATUS_OK);
+        cr_assert (rig_answered (&rig));
+        rig_close (&rig);
+    }
+}
+
+Test (regions, each_fails_if_only_the_slot_that_opens_is_left_of_a_far_region)
+{
+    rig_t rig;
+    s_grow_region (&rig, 3, 1u << 4);
+    s_put (&rig, "each");
+    rig_failure (&rig, "unavailable");
+    rig_close (&rig);
+}
+
 Test (regions, the_owner_of_a_first_slot_does_not_count_again_for_its_hint)
 {
     rig_t rig;
