@@ -133,6 +133,13 @@ Test (regions, a_read_needs_the_last_slot_while_it_closes)
     rig_close (&rig);
 }
 
+static void s_read_sloppily (rig_t *rig, const char *quorum)
+{
+    request_t request = rig_about ("get");
+    GIVE (request, &request, quorum, bytes_text (quorum));
+    rig_ask (rig, &request);
+}
+
 /*  The other region may lack the writes of that slot, so `not_found` would be wrong. */
 Test (regions, each_needs_the_last_slot_also_if_it_is_out_of_reach)
 {
@@ -143,9 +150,7 @@ Test (regions, each_needs_the_last_slot_also_if_it_is_out_of_reach)
         rig.slots[slot].stage = slot == 3 ? STAGE_CLOSING : STAGE_CLOSED;
     }
     s_learn (&rig, FAR);
-    request_t request = rig_about ("get");
-    GIVE (request, &request, quorum, bytes_text ("each"));
-    rig_ask (&rig, &request);
+    s_read_sloppily (&rig, "each");
     fence_got (&rig, "unavailable");
     rig_close (&rig);
 }
@@ -178,6 +183,8 @@ Test (regions, each_needs_a_first_slot_that_opens)
     s_put (&rig, "each");
     rig_failure (&rig, "unavailable");
     s_read (&rig, "each");
+    rig_failure (&rig, "unavailable");
+    s_read_sloppily (&rig, "each");
     rig_failure (&rig, "unavailable");
     s_learn (&rig, 0);
     s_put (&rig, "each");
@@ -276,6 +283,20 @@ Test (regions, a_strict_read_waits_until_a_first_slot_says_that_it_still_opens)
         fence_got (&rig, "not_found");
         rig_close (&rig);
     }
+}
+
+Test (regions, a_sloppy_read_with_each_waits_for_a_first_slot_too)
+{
+    rig_t rig;
+    s_open_region (&rig, 3, 0);
+    s_read_sloppily (&rig, "each");
+    cr_assert (rig_asked (&rig, MESSAGE_read) >> 4 & 1);
+    for (uint64_t node = 1; node <= 3; node++)
+        rig_absent (&rig, node);
+    cr_assert_not (rig_answered (&rig));
+    rig_refused (&rig, 4, STATUS_UNAVAILABLE);
+    fence_got (&rig, "not_found");
+    rig_close (&rig);
 }
 
 Test (regions, a_first_slot_that_is_open_by_now_holds_the_read_back)
