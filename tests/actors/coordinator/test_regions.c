@@ -133,9 +133,13 @@ Test (regions, a_read_needs_the_last_slot_while_it_closes)
     rig_close (&rig);
 }
 
-static void s_read_sloppily (rig_t *rig, const char *quorum)
+typedef enum { SLOPPY, STRICT } strictness_t;
+
+static void s_read (rig_t *rig, const char *quorum, strictness_t strictness)
 {
     request_t request = rig_about ("get");
+    if (strictness == STRICT)
+        GIVE (request, &request, strict, true);
     GIVE (request, &request, quorum, bytes_text (quorum));
     rig_ask (rig, &request);
 }
@@ -150,7 +154,7 @@ Test (regions, each_needs_the_last_slot_also_if_it_is_out_of_reach)
         rig.slots[slot].stage = slot == 3 ? STAGE_CLOSING : STAGE_CLOSED;
     }
     s_learn (&rig, FAR);
-    s_read_sloppily (&rig, "each");
+    s_read (&rig, "each", SLOPPY);
     fence_got (&rig, "unavailable");
     rig_close (&rig);
 }
@@ -167,14 +171,6 @@ static void s_open_region (rig_t *rig, uint8_t first, unsigned unreachable)
     s_learn (rig, unreachable);
 }
 
-static void s_read (rig_t *rig, const char *quorum)
-{
-    request_t request = rig_about ("get");
-    GIVE (request, &request, strict, true);
-    GIVE (request, &request, quorum, bytes_text (quorum));
-    rig_ask (rig, &request);
-}
-
 /*  The slot may be open by now, and answer the requests of its region alone. */
 Test (regions, each_needs_a_first_slot_that_opens)
 {
@@ -182,9 +178,9 @@ Test (regions, each_needs_a_first_slot_that_opens)
     s_open_region (&rig, 3, FAR);
     s_put (&rig, "each");
     rig_failure (&rig, "unavailable");
-    s_read (&rig, "each");
+    s_read (&rig, "each", STRICT);
     rig_failure (&rig, "unavailable");
-    s_read_sloppily (&rig, "each");
+    s_read (&rig, "each", SLOPPY);
     rig_failure (&rig, "unavailable");
     s_learn (&rig, 0);
     s_put (&rig, "each");
@@ -274,7 +270,7 @@ Test (regions, a_strict_read_waits_until_a_first_slot_says_that_it_still_opens)
     for (uint8_t first = 0; first <= 3; first += 3) {
         rig_t rig;
         s_open_region (&rig, first, 0);
-        s_read (&rig, first == 0 ? "local" : "each");
+        s_read (&rig, first == 0 ? "local" : "each", STRICT);
         cr_assert (rig_asked (&rig, MESSAGE_read) >> (first + 1) & 1);
         for (uint64_t node = 4u - first; node < 7u - first; node++)
             rig_absent (&rig, node);
@@ -289,7 +285,7 @@ Test (regions, a_sloppy_read_with_each_waits_for_a_first_slot_too)
 {
     rig_t rig;
     s_open_region (&rig, 3, 0);
-    s_read_sloppily (&rig, "each");
+    s_read (&rig, "each", SLOPPY);
     cr_assert (rig_asked (&rig, MESSAGE_read) >> 4 & 1);
     for (uint64_t node = 1; node <= 3; node++)
         rig_absent (&rig, node);
@@ -303,7 +299,7 @@ Test (regions, a_first_slot_that_is_open_by_now_holds_the_read_back)
 {
     rig_t rig;
     s_open_region (&rig, 3, 0);
-    s_read (&rig, "each");
+    s_read (&rig, "each", STRICT);
     for (uint64_t node = 1; node <= 3; node++)
         rig_absent (&rig, node);
     rig_change (&rig, 3, 4, SLOT_READY);
