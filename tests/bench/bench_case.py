@@ -5,7 +5,7 @@ import tempfile
 
 import harness
 
-BUILD = os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harness.program())
+BUILD = harness.build_folder()
 
 
 class BenchCase(harness.Case):

@@ -58,7 +58,7 @@ class DocumentedClient(harness.Case):
 
     def test_an_export_can_be_read(self):
         self.put(b"cart", b"milk")
-        command = os.path.join(os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harness.program()), "cartwheel")
+        command = os.path.join(harness.build_folder(), "cartwheel")
         subprocess.run([command, "--node", self.node.client_endpoint, "export", "monday.export"], cwd=self.node.folder,
                        check=True, stderr=subprocess.DEVNULL, timeout=SECONDS)
         done = subprocess.run([sys.executable, "-c", "import msgpack\n" + program_with("monday.export")], cwd=self.node.folder,

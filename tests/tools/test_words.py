@@ -18,7 +18,7 @@ import harness
 from sources import SOURCE
 
 FOLDER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "words")
-BUILD = os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harness.program())
+BUILD = harness.build_folder()
 RUN_SECONDS = 60
 
 

@@ -5,7 +5,7 @@ import subprocess
 
 import harness
 
-PROGRAM = os.path.join(os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harness.program()), "cartwheel")
+PROGRAM = os.path.join(harness.build_folder(), "cartwheel")
 RUN_SECONDS = 180
 DONE, ABSENT, USAGE, REFUSED, LATE = range(5)
 COMMANDS = "get put add delete keys watch user secret inspect status ring plan join leave remove pause resume rate monitor " \

@@ -190,6 +190,10 @@ def program():
     return os.path.abspath(path)
 
 
+def build_folder():
+    return os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(program())
+
+
 def address():
     """An address of this machine's loopback network that belongs to this process alone."""
     pid = os.getpid()

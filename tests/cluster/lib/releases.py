@@ -5,7 +5,7 @@ import subprocess
 import harness
 from cluster import READY_SECONDS
 
-BUILD = os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harness.program())
+BUILD = harness.build_folder()
 
 
 def built(target):
